@@ -1,5 +1,11 @@
 import { ALERT_METRICS } from './alerts.ts';
-import { type MetricDefinition, type MetricFamily, type MetricName, SUFFIXES } from './family.ts';
+import {
+  type MetricDefinition,
+  type MetricFamily,
+  type MetricName,
+  type Scaling,
+  SUFFIXES,
+} from './family.ts';
 import { failoverFamily } from './metrics/availability/failover.ts';
 import { outageFamily } from './metrics/availability/outage.ts';
 import { patroniFamily } from './metrics/availability/patroni.ts';
@@ -45,6 +51,7 @@ import { neonFamily } from './metrics/services/neon.ts';
 import { citusFamily } from './metrics/sharding/citus.ts';
 import { reshardingFamily } from './metrics/sharding/resharding.ts';
 import { shardingFamily } from './metrics/sharding/sharding.ts';
+import { partsOf } from './reading.ts';
 
 /** All metric families. A new family needs one file and one line here. */
 export const FAMILIES: readonly MetricFamily[] = [
@@ -191,6 +198,17 @@ export function acceptedName(name: string, subjects: MetricSubjects = {}): Metri
 /** Returns the unit of the metric `name`, which matches `metric`. */
 export function unitOfName(name: string, metric: MetricName): MetricName['unit'] {
   return metric.kind === 'distribution' && name.endsWith('.count') ? 'count' : metric.unit;
+}
+
+/** The patterns of the metrics that `--fast` can estimate, with their suffixes. */
+const SCALED = METRICS.flatMap(({ name, kind, scaling }) => {
+  const suffixes = kind === 'distribution' && scaling === 'amount' ? ['mean'] : SUFFIXES[kind];
+  return scaling ? { scaling, pattern: kind === 'number' ? name : `${name}.{${suffixes}}` } : [];
+});
+
+/** Returns how `--fast` estimates a metric, or null if it cannot. */
+export function scalingOf(name: string): Scaling | null {
+  return SCALED.find(({ pattern }) => partsOf(name, pattern))?.scaling ?? null;
 }
 
 /** Returns the family that measures a metric, if any. */

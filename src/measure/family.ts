@@ -9,6 +9,30 @@ import type { SharedMeters } from './shared-meters.ts';
 export type MetricKind = 'number' | 'distribution' | 'gauge';
 
 /**
+ * How `--fast` estimates a metric, from a twin with less data and load or from short windows:
+ *
+ * - `amount`: the twin's value times the factor; a distribution then has only its mean;
+ * - `same`: the twin's value;
+ * - `transactions`: the twin's value times what the rates of its client groups were divided by;
+ * - `summary`: the mixture of the windows' distributions or gauges;
+ * - `mean`: the windows' mean, weighted by time;
+ * - `ratio`: the windows' mean, weighted by transactions;
+ * - `total`: the windows' counts, extrapolated to the time that they stand for;
+ * - `highest`: the highest value of any window;
+ * - `bill`: computed from the combined bill.
+ */
+export type Scaling =
+  | 'amount'
+  | 'same'
+  | 'transactions'
+  | 'summary'
+  | 'mean'
+  | 'ratio'
+  | 'total'
+  | 'highest'
+  | 'bill';
+
+/**
  * The name of a metric, or of a set of them: `{a,b}` stands for each listed word, and a placeholder
  * such as `<server>` for any name of that kind.
  */
@@ -26,6 +50,8 @@ export interface MetricName {
 
 export interface MetricDefinition extends MetricName {
   readonly doc: string;
+  /** Without it, the metric is unavailable with `--fast`. */
+  readonly scaling?: Scaling | null;
 }
 
 /** Sets `looseSuffix` to `optional`. */

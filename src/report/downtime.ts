@@ -1,4 +1,6 @@
 /** Tells downtime from the ordinary gap between two successes, which `outage.*` also measures. */
+
+import { type Match, type Metrics, read } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
 
 /** Without a fault or an error, a gap is downtime from this many seconds on. */
@@ -18,15 +20,15 @@ export function withoutOrdinaryGaps(run: RunResult): Record<string, number> {
   return Object.fromEntries(gaps.map((name) => [name, 0]));
 }
 
-function isOrdinaryGap(metrics: RunResult['metrics'], name: string): boolean {
-  const gap = metrics[name];
-  if (!gap || metrics[`${name}.ongoing`]) return false;
+function isOrdinaryGap(metrics: Metrics, name: string): boolean {
+  const all = read(metrics);
+  const gap = all.value(name);
+  if (!gap || all.exceeds(`${name}.ongoing`)) return false;
   if (gap < SHORTEST_STALL) return true;
-  if (metrics['errors']) return false;
-  const ofGroups = Object.keys(metrics).filter((each) => each.endsWith(`.${name}`));
-  const isSlow = (own: string) => {
-    const usual = metrics[own.replace(name, 'latency.service.p50')] ?? 0;
-    return (metrics[own] ?? 0) < Math.max(SHORTEST_STALL, TIMES_USUAL * usual);
-  };
+  if (all.exceeds('errors')) return false;
+  const ofGroups = all.all(`clients.<clients>.${name}`);
+  const isSlow = ({ subject, value }: Match) =>
+    value < SHORTEST_STALL ||
+    all.exceeds(`clients.${subject}.latency.service.p50`, value / TIMES_USUAL);
   return ofGroups.length > 0 && ofGroups.every(isSlow);
 }

@@ -2,6 +2,7 @@
 
 import { formatNumber, formatSeconds } from '../kernel/format.ts';
 import type { Estimation, EstimationWindow } from '../measure/estimation.ts';
+import { read } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
 import { type Style, table, wrap } from './terminal/style.ts';
 import { formatValue, unitOf } from './units.ts';
@@ -67,27 +68,19 @@ function windowRow(window: EstimationWindow): string[] {
 /** Lists what the twin found on the server that wrote the most WAL. */
 function slowFigures(run: RunResult, { origins }: Estimation): EstimationTable[] {
   const { metrics } = run;
-  const largest = (pattern: RegExp) =>
-    Object.keys(metrics)
-      .filter((name) => pattern.test(name) && metrics[name] !== null)
-      .sort((a, b) => metrics[b]! - metrics[a]!)
-      .map((name) => pattern.exec(name)![1]!);
-  const [server] = largest(/^servers\.([^.]+)\.wal\.bytes$/);
+  const written = read(metrics).all('servers.<server>.wal.bytes');
+  const server = written.sort((a, b) => b.value - a.value)[0]?.subject;
   if (server === undefined) return [];
-  const tables = largest(/^(servers\.[^.]+\.tables\..+)\.bytes\.end$/)
-    .filter((name) => name.startsWith(`servers.${server}.`))
-    .slice(0, MOST_TABLES)
-    .map((name) => name.slice(`servers.${server}.tables.`.length));
-  const [oldest] = largest(/^(servers\.[^.]+\.tables\..+\.xid_age\.max)$/)
-    .filter((name) => name.startsWith(`servers.${server}.`))
-    .map((name) => name.slice(`servers.${server}.`.length));
+  const own = read(metrics, `servers.${server}`);
+  const tables = own.ranked('tables.<table>.bytes.end').slice(0, MOST_TABLES);
+  const [oldest] = own.ranked('tables.<table>.xid_age.max');
   const figures = [
     ['WAL written', 'wal.bytes'],
     ['disk space used at the end', 'disk.used.end'],
     ['timed checkpoints', 'checkpoints.timed'],
     ['requested checkpoints', 'checkpoints.requested'],
-    ...(oldest ? [['highest transaction ID age', oldest]] : []),
-    ...tables.flatMap((name) => [
+    ...(oldest ? [['highest transaction ID age', oldest.name]] : []),
+    ...tables.flatMap(({ subject: name }) => [
       [`${name}: size at the end`, `tables.${name}.bytes.end`],
       ['  most dead tuples', `tables.${name}.dead_tuples.max`],
       ['  vacuums', `tables.${name}.vacuums`],
@@ -96,7 +89,7 @@ function slowFigures(run: RunResult, { origins }: Estimation): EstimationTable[]
   const rows = figures.flatMap(([label, name]) => {
     const metric = `servers.${server}.${name}`;
     if (!origins[metric]?.startsWith('twin')) return [];
-    return [[label!, withOrigin([run], metric, formatValue(metrics[metric]!, unitOf(metric)))]];
+    return [[label!, withOrigin([run], metric, formatValue(own.value(name!), unitOf(metric)))]];
   });
   return [{ title: 'Over the whole run', rows: [['', server], ...rows] }];
 }

@@ -1,4 +1,5 @@
 import { checksOf } from '../measure/checks.ts';
+import { read } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
 import { conditionName } from '../postgres/protocol/sqlstates.ts';
 import { metricsOf, parseComparison, splitReference } from '../scenario/checks/expression.ts';
@@ -160,8 +161,8 @@ export function narrowFigures(figures: readonly Figure[]): Figure[] {
 function commonestErrors(runs: readonly RunResult[], asked: ReadonlySet<string>): Figure[] {
   const counts = new Map<string, number>();
   for (const { metrics } of runs) {
-    for (const [name, count] of Object.entries(metrics)) {
-      if (/^errors\.\w{5}$/.test(name) && count) counts.set(name, (counts.get(name) ?? 0) + count);
+    for (const { name, value } of read(metrics).all('errors.<sqlstate>')) {
+      if (value > 0) counts.set(name, (counts.get(name) ?? 0) + value);
     }
   }
   const commonest = [...counts].sort(([, a], [, b]) => b - a).slice(0, MOST_ERRORS);

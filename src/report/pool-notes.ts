@@ -1,13 +1,12 @@
 /** Says when a connection pooler limits a run, and whether a larger pool would help. */
 
+import type { Metrics } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
 import { busiestDevice, SATURATED } from '../measure/utilization/busiest.ts';
 import { busyShares } from '../measure/utilization/busy-time.ts';
 import { type PoolLoad, poolLoads } from '../measure/utilization/pool-load.ts';
 import { type Style, wrap } from './terminal/style.ts';
 import { formatValue } from './units.ts';
-
-type Metrics = RunResult['metrics'];
 
 /** A pool is full only if at least this many clients wait on average. */
 const LEAST_WAITING = 1;
@@ -33,7 +32,7 @@ function noteOn({ utilization, cpu, waiting, wait }: PoolLoad, metrics: Metrics)
     const busy = formatValue(cpu, 'fraction');
     return `its busiest process or thread uses ${busy} of one core; add processes or workers`;
   }
-  if (utilization < SATURATED || waiting < LEAST_WAITING) return null;
+  if (utilization === null || utilization < SATURATED || waiting < LEAST_WAITING) return null;
   const served = wait === null ? '' : `, and those served waited ${formatValue(wait, 'seconds')}`;
   return (
     `the pool is full. On average ${formatValue(Math.round(waiting), 'count')} clients were ` +

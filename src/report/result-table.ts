@@ -1,5 +1,6 @@
 /** The content of the results table, which the text and HTML reports lay out. */
 
+import { highestOf, type Match, read, totalOf } from '../measure/reading.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Estimate } from '../measure/statistics/estimates.ts';
 import { summarize } from '../measure/statistics/summary.ts';
@@ -56,49 +57,37 @@ export function resultTables(
 /** Adds the `DERIVED` metrics, and counts stalled transactions in the latencies. */
 function withDerived(run: RunResult): RunResult {
   const { metrics } = run;
+  const all = read(metrics);
   // A replaced primary lags by as long as it is down, which says nothing about replication.
-  const replaced = run.outages.flatMap(({ from, to }) =>
-    to === from ? [] : [`servers.${from}.replication.replay_lag.max`],
-  );
-  const names = Object.keys(metrics).filter(
-    (name) => metrics[name] !== null && !replaced.includes(name),
-  );
-  const over = (pattern: RegExp, combine: (a: number, b: number) => number) => {
-    const values = names.filter((name) => pattern.test(name)).map((name) => metrics[name]!);
-    return values.length === 0 ? null : values.reduce((a, b) => combine(a, b));
-  };
-  const add = (a: number, b: number) => a + b;
-  const conflicts = over(/^servers\.[^.]+\.conflicts\./, add);
+  const lags = all
+    .all('servers.<server>.replication.replay_lag.max')
+    .filter(({ subject }) => !run.outages.some(({ from, to }) => from === subject && to !== from));
+  const sum = (matches: Match[]) => (matches.length === 0 ? null : totalOf(matches));
+  const conflicts = sum(all.all('servers.<server>.conflicts.<reason>'));
+  // There can be no recovery conflict unless a standby served reads.
+  const standbysRead =
+    all.exceeds('throughput.read') &&
+    lags.some(({ subject }) => all.exceeds(`servers.${subject}.connections.max`));
   const pools = poolLoads(metrics);
-  const overPools = (suffix: string, combine: (a: number, b: number) => number) => {
-    const values = pools.flatMap(({ name }) => metrics[`${name}.${suffix}`] ?? []);
-    return values.length === 0 ? null : values.reduce((a, b) => combine(a, b));
-  };
+  const ofPools = (suffix: string) => pools.flatMap(({ name }) => read(metrics, name).all(suffix));
   const derived = {
-    [DERIVED.cpu]: over(/^servers\.[^.]+\.cpu\.utilization$/, Math.max),
-    [DERIVED.disk]: over(/^servers\.[^.]+\.disk\.utilization$/, Math.max),
-    [DERIVED.lag]: over(/^servers\.[^.]+\.replication\.replay_lag\.max$/, Math.max),
-    [DERIVED.subscriptionLag]: over(/^subscriptions\.[^.]+\.lag\.max$/, Math.max),
-    [DERIVED.conflicts]: conflicts || standbysHaveSessions(metrics, names) ? conflicts : null,
-    [DERIVED.subscriptionConflicts]: over(/^subscriptions\.[^.]+\.conflicts\./, add),
-    [DERIVED.unfinished]: run.withUnfinished ? (metrics['unfinished'] ?? null) : 0,
-    [DERIVED.poolUtilization]: overPools('utilization', Math.max),
-    [DERIVED.poolWaiting]: overPools('waiting.mean', add),
-    [DERIVED.poolWait]: overPools('wait.p99', Math.max),
-    [DERIVED.poolCpu]: overPools('cpu.utilization', Math.max),
+    [DERIVED.cpu]: highestOf(all.all('servers.<server>.cpu.utilization')),
+    [DERIVED.disk]: highestOf(all.all('servers.<server>.disk.utilization')),
+    [DERIVED.lag]: highestOf(lags),
+    [DERIVED.subscriptionLag]: highestOf(all.all('subscriptions.<subscription>.lag.max')),
+    [DERIVED.conflicts]: conflicts || standbysRead ? conflicts : null,
+    [DERIVED.subscriptionConflicts]: sum(all.all('subscriptions.<subscription>.conflicts.<type>')),
+    [DERIVED.unfinished]: run.withUnfinished ? all.value('unfinished') : 0,
+    [DERIVED.poolUtilization]: highestOf(ofPools('utilization')),
+    [DERIVED.poolWaiting]: sum(ofPools('waiting.mean')),
+    [DERIVED.poolWait]: highestOf(ofPools('wait.p99')),
+    [DERIVED.poolCpu]: highestOf(ofPools('cpu.utilization')),
     [DERIVED.busiest]: busiestResource(metrics)?.utilization ?? null,
   };
   return {
     ...run,
     metrics: { ...metrics, ...run.withUnfinished, ...withoutOrdinaryGaps(run), ...derived },
   };
-}
-
-/** Whether a standby served reads, without which there can be no recovery conflict. */
-function standbysHaveSessions(metrics: RunResult['metrics'], names: readonly string[]): boolean {
-  const LAG = 'replication.replay_lag.max';
-  if (!metrics['throughput.read']) return false;
-  return names.some((name) => name.endsWith(LAG) && metrics[name.replace(LAG, 'connections.max')]);
 }
 
 function columnOfRun(run: RunResult): Column {
@@ -126,7 +115,7 @@ function qualified(runs: readonly RunResult[], metric: string, text: string): st
 function isLowerBound({ metrics, withUnfinished }: RunResult, metric: string): boolean {
   if (withUnfinished?.[metric] !== undefined) return true;
   const [, kind] = /^(?:latency|outage)\.(read|write)(?:\.p\d+)?$/.exec(metric) ?? [];
-  return kind !== undefined && (metrics[`outage.${kind}.ongoing`] ?? 0) > 0;
+  return kind !== undefined && read(metrics).exceeds(`outage.${kind}.ongoing`);
 }
 
 function overSeeds(

@@ -1,11 +1,9 @@
 /** Detects a load that cannot be sustained, whatever the scenario's checks say. */
 import { toSeconds } from '../kernel/time.ts';
-import type { RunResult } from '../measure/result.ts';
+import { type Match, type Metrics, read } from '../measure/reading.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { ClientGroup } from '../scenario/workload-model.ts';
 import type { Measured } from './utilization.ts';
-
-type Metrics = RunResult['metrics'];
 
 /** A queue is growing if it holds this share of the run's work at the end. */
 const BACKLOG_SHARE = 0.01;
@@ -24,10 +22,12 @@ export function overloadOf(run: Run, result: Measured): string | null {
   const { metrics } = result;
   const { workload, duration, warmup } = run.scenario;
   const seconds = toSeconds(duration - warmup);
-  if (metrics['errors']) return `errors occur${commonestError(metrics)}`;
+  const [commonest] = read(metrics).ranked('errors.<sqlstate>');
+  if (read(metrics).exceeds('errors'))
+    return `errors occur${commonest ? ` (SQLSTATE ${commonest.subject})` : ''}`;
   const behind = [...workload.clients.values()].find((each) => isBehind(each, metrics, seconds));
   if (behind) return `the backlog of ${behind.name} grows`;
-  if (!metrics['latency.count']) return 'no transaction completes';
+  if (!read(metrics).exceeds('latency.count')) return 'no transaction completes';
   const lagging = laggingReplica(run, metrics, seconds);
   return lagging === null ? writeBackOverload(result) : `the lag of ${lagging} grows`;
 }
@@ -38,21 +38,16 @@ function writeBackOverload({ writeBack = [] }: Measured): string | null {
   return full ? `writing back dirty pages would saturate the disk of ${full.server}` : null;
 }
 
-function commonestError(metrics: Metrics): string {
-  const [code] = Object.keys(metrics)
-    .filter((name) => name.startsWith('errors.') && metrics[name])
-    .sort((a, b) => metrics[b]! - metrics[a]!);
-  return code === undefined ? '' : ` (SQLSTATE ${code.slice('errors.'.length)})`;
-}
-
 function isBehind(group: ClientGroup, metrics: Metrics, seconds: number): boolean {
-  const of = (name: string) => metrics[`clients.${group.name}.${name}`] ?? 0;
-  const completed = of('latency.count');
+  const own = read(metrics, `clients.${group.name}`);
+  const completed = own.amount('latency.count');
   // In a short run, a stable queue can reach the square root of its arrivals by chance.
   const allowed = Math.max(BACKLOG_SHARE * completed, Math.sqrt(completed), 2);
   if (group.rate !== null) {
-    const running = Math.min(group.count, of('throughput.tps') * of('latency.p50'));
-    return of('unfinished') - running > allowed;
+    const median = own.value('latency.p50');
+    const running =
+      median === null ? 0 : Math.min(group.count, own.amount('throughput.tps') * median);
+    return own.amount('unfinished') - running > allowed;
   }
   if (group.every === null || group.count === 1 || completed === 0) return false;
   return group.count * Math.floor(seconds / toSeconds(group.every) - 1) - completed > allowed;
@@ -60,17 +55,19 @@ function isBehind(group: ClientGroup, metrics: Metrics, seconds: number): boolea
 
 /** Returns a standby or subscription whose lag is still rising at the end of the run, or null. */
 function laggingReplica({ scenario }: Run, metrics: Metrics, seconds: number): string | null {
-  for (const metric of Object.keys(metrics)) {
-    const [, gauge, standby, subscription] =
-      /^(servers\.([^.]+)\.replication\.replay_lag|subscriptions\.([^.]+)\.lag)\.end$/.exec(
-        metric,
-      ) ?? [];
-    if (gauge === undefined) continue;
-    const of = (suffix: string) => metrics[`${gauge}.${suffix}`] ?? 0;
-    if (standby && scenario.servers.get(standby)?.settings.recovery_min_apply_delay) continue;
+  const isDelayed = ({ subject }: Match) =>
+    scenario.servers.get(subject)?.settings.recovery_min_apply_delay;
+  const lags = [
+    ...read(metrics)
+      .all('servers.<server>.replication.replay_lag.end')
+      .filter((each) => !isDelayed(each)),
+    ...read(metrics).all('subscriptions.<subscription>.lag.end'),
+  ];
+  for (const { name, subject } of lags) {
+    const of = (suffix: string) => read(metrics).value(name.replace(/end$/, suffix))!;
     const isLarge = of('end') > Math.max(LEAST_LAG_SECONDS, 2 * BACKLOG_SHARE * seconds);
     const isRising = of('end') > Math.min(GROWING_LAG * of('mean'), of('min') + seconds / 10);
-    if (isLarge && isRising && of('end') > 0.8 * of('max')) return standby ?? subscription!;
+    if (isLarge && isRising && of('end') > 0.8 * of('max')) return subject;
   }
   return null;
 }

@@ -1,7 +1,8 @@
 /** Lists how busy each resource was during a run, and names the bottleneck. */
 import { toSeconds } from '../kernel/time.ts';
+import { type Metrics, type Reading, read } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
-import { SATURATED } from '../measure/utilization/busiest.ts';
+import { replayUtilization, SATURATED } from '../measure/utilization/busiest.ts';
 import { poolLoads } from '../measure/utilization/pool-load.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { Run } from '../scenario/variants.ts';
@@ -49,14 +50,10 @@ const BACK_TO_FRONT: readonly (readonly ResourceKind[])[] = [
   ['sessions'],
 ];
 
-const REPLAYING = ['CPU', 'IO.DataFileRead', 'IO.DataFileWrite', 'IPC.BufferIo', 'IPC.BufferIO'];
 const FLUSHING = ['IO.WalSync', 'IO.WALSync', 'IO.WalWrite', 'IO.WALWrite'];
 
 /** The parts of a result that utilizations are computed from. */
 export type Measured = Pick<RunResult, 'metrics' | 'writeBack'>;
-
-/** Returns a metric's value, or 0 if it has none. */
-type Reader = (name: string) => number;
 
 /**
  * Returns every resource that the run used, the busiest first. A disk's figure is that of its
@@ -65,21 +62,21 @@ type Reader = (name: string) => number;
  */
 export function utilizations({ scenario }: Run, result: Measured): Resource[] {
   const { metrics } = result;
-  const of: Reader = (name) => metrics[name] ?? 0;
+  const all = read(metrics);
   return [
-    ...serverResources(scenario, result),
-    ...networkResources(scenario, of),
-    ...waitResources(scenario, of),
-    ...clientResources(scenario, of),
+    serverResources(scenario, result),
+    networkResources(scenario, all),
+    waitResources(all),
+    clientResources(scenario, metrics),
     ...poolLoads(metrics).flatMap(({ name, cpu, utilization }) => [
       resource('pooler-cpu', name, 'CPU', cpu),
       resource('pool', name, 'server connections', utilization),
     ]),
-    resource('cache', '', 'cache CPU', of('cache.utilization')),
-    resource('storage-node', '', 'storage node CPU', of('storage.busiest_node.cpu')),
-    resource('storage-node', '', 'storage node disk', of('storage.busiest_node.disk')),
+    resource('cache', '', 'cache CPU', all.value('cache.utilization')),
+    resource('storage-node', '', 'storage node CPU', all.value('storage.busiest_node.cpu')),
+    resource('storage-node', '', 'storage node disk', all.value('storage.busiest_node.disk')),
   ]
-    .filter(({ utilization }) => utilization > 0)
+    .flat()
     .sort((a, b) => b.utilization - a.utilization);
 }
 
@@ -94,7 +91,8 @@ export function bottleneck(run: Run, result: Measured): Resource | null {
   const saturated = BACK_TO_FRONT.map((kinds) =>
     all.find(({ kind, utilization }) => kinds.includes(kind) && utilization >= SATURATED),
   );
-  const full = result.metrics['errors.53300'] && all.find(({ kind }) => kind === 'connections');
+  const full =
+    read(result.metrics).exceeds('errors.53300') && all.find(({ kind }) => kind === 'connections');
   if (full) return full;
   const busiest = all.find(({ kind }) => BACK_TO_FRONT.flat().includes(kind));
   return saturated.find(Boolean) ?? busiest ?? null;
@@ -106,7 +104,7 @@ export function bottleneck(run: Run, result: Measured): Resource | null {
  */
 export function diskDemand({ metrics, writeBack }: Measured, server: string): number {
   const estimated = writeBack?.find((each) => each.server === server)?.demand ?? 0;
-  return Math.max(estimated, metrics[`servers.${server}.disk.utilization`] ?? 0);
+  return Math.max(estimated, read(metrics).amount(`servers.${server}.disk.utilization`));
 }
 
 /** Whether the resource's utilization grows in proportion to throughput (the utilization law). */
@@ -114,31 +112,42 @@ export function isDevice({ kind }: Resource): boolean {
   return DEVICES.includes(kind);
 }
 
-function resource(kind: ResourceKind, subject: string, what: string, share: number): Resource {
-  return { kind, subject, name: `${subject} ${what}`.trim(), utilization: Math.min(1, share) };
+/** Returns no resource if it was idle or its utilization is not measured. */
+function resource(
+  kind: ResourceKind,
+  subject: string,
+  what: string,
+  share: number | null,
+): Resource[] {
+  if (share === null || !(share > 0)) return [];
+  return [{ kind, subject, name: `${subject} ${what}`.trim(), utilization: Math.min(1, share) }];
 }
 
 function serverResources({ servers }: Scenario, result: Measured): Resource[] {
   return [...servers.values()].flatMap(({ name, settings }) => {
-    const own: Reader = (metric) => result.metrics[`servers.${name}.${metric}`] ?? 0;
-    const replay = sum(REPLAYING.map((event) => own(`startup.waits.${event}`)));
-    const connections = own('connections.max') / settings.max_connections;
+    const own = read(result.metrics, `servers.${name}`);
+    const connections = own.value('connections.max');
     return [
-      resource('cpu', name, 'CPU', own('cpu.utilization')),
+      resource('cpu', name, 'CPU', own.value('cpu.utilization')),
       resource('disk', name, 'disk', diskDemand(result, name)),
-      resource('replay', name, 'WAL replay', replay),
-      resource('connections', name, 'max_connections', connections),
-    ];
+      resource('replay', name, 'WAL replay', replayUtilization(own)),
+      resource(
+        'connections',
+        name,
+        'max_connections',
+        connections && connections / settings.max_connections,
+      ),
+    ].flat();
   });
 }
 
 /** Compares the WAL that each server streams with its network card and its links. */
-function networkResources(scenario: Scenario, of: Reader): Resource[] {
+function networkResources(scenario: Scenario, all: Reading): Resource[] {
   const seconds = toSeconds(scenario.duration - scenario.warmup);
   const servers = [...scenario.servers.values()];
   return servers.flatMap(({ name, primary, host, zone }) => {
     const standbys = servers.filter(({ standbyOf }) => standbyOf === name);
-    const bits = (8 * of(`servers.${primary}.wal.bytes`)) / seconds;
+    const bits = (8 * all.amount(`servers.${primary}.wal.bytes`)) / seconds;
     const card = scenario.hosts.get(host)?.machine.networkBitsPerSecond ?? Infinity;
     const links = [...scenario.network.paths.values()].flatMap((path) => {
       const [a, b] = path.zones;
@@ -148,43 +157,41 @@ function networkResources(scenario: Scenario, of: Reader): Resource[] {
       const share = (streams * bits) / path.bandwidthBitsPerSecond;
       return resource('network', name, `link to zone ${far}`, share);
     });
-    return [resource('network', name, 'network', (standbys.length * bits) / card), ...links];
+    return [...resource('network', name, 'network', (standbys.length * bits) / card), ...links];
   });
 }
 
 /** Derives the utilization of WAL flushing and row locks from the backends' wait events. */
-function waitResources({ servers }: Scenario, of: Reader): Resource[] {
-  const total = (metric: string) =>
-    sum([...servers.keys()].map((name) => of(`servers.${name}.${metric}`)));
+function waitResources(all: Reading): Resource[] {
+  const backends = all.total('servers.<server>.connections.mean');
   const backendsIn = (events: readonly string[]) =>
-    total('connections.mean') * sum(events.map((event) => of(`waits.${event}`)));
-  const writers = [...servers.keys()].filter((name) => of(`servers.${name}.wal.bytes`) > 0).length;
+    backends * events.reduce((sum, event) => sum + all.amount(`waits.${event}`), 0);
+  const writers = all.ranked('servers.<server>.wal.bytes').length;
   // The utilization of an M/M/1 queue with this many waiters, as if they all wanted one row. The
   // share of transactions that wait bounds it when they want many different rows.
   const waiters = backendsIn(['Lock.transactionid', 'Lock.tuple']);
   const ofOneRow = (Math.sqrt(waiters * waiters + 4 * waiters) - waiters) / 2;
-  const waited = total('locks.waits') / Math.max(1, of('latency.write.count'));
+  const waited =
+    all.total('servers.<server>.locks.waits') / Math.max(1, all.amount('latency.write.count'));
   return [
     resource('wal-flush', '', 'WAL flushing', backendsIn(FLUSHING) / Math.max(1, writers)),
     resource('row-locks', '', 'row locks', Math.min(ofOneRow, waited)),
-  ];
+  ].flat();
 }
 
 /** Applies Little's law to application pools and to the sessions of open-loop client groups. */
-function clientResources({ workload }: Scenario, of: Reader): Resource[] {
+function clientResources({ workload }: Scenario, metrics: Metrics): Resource[] {
   return [...workload.clients.values()].flatMap(({ name, count, rate, pool }) => {
-    const own: Reader = (metric) => of(`clients.${name}.${metric}`);
-    const tps = own('throughput.tps');
-    const busy = rate === null ? 0 : tps * own('latency.service.mean');
-    const lent = tps * (own('latency.mean') - own('pool.wait.mean'));
+    const own = read(metrics, `clients.${name}`);
+    const [latency, service] = [own.value('latency.mean'), own.value('latency.service.mean')];
+    if (latency === null || service === null) return [];
+    const tps = own.amount('throughput.tps');
+    const busy = rate === null ? 0 : tps * service;
+    const lent = tps * (latency - (own.value('pool.wait.mean') ?? latency));
     const size = pool?.shared ? pool.shared.instances * pool.shared.limit : Infinity;
     return [
       resource('sessions', name, 'sessions', busy / count),
       resource('pool', name, 'connection pool', lent / size),
-    ];
+    ].flat();
   });
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((all, value) => all + value, 0);
 }

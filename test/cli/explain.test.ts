@@ -25,6 +25,14 @@ async function metricsOf(...settings: string[]): Promise<Record<string, number>>
 }
 
 describe('pgherd explain', () => {
+  test('reports no gap between writes if no client writes', async () => {
+    const file = fileURLToPath(new URL('read-only.yaml', import.meta.url));
+    const { status, out } = await explain(file);
+    expect(status).toBe(0);
+    expect(out).toContain('CPU');
+    expect(out).not.toContain('gap between writes');
+  });
+
   test('--plans shows statements with their plans', async () => {
     const { status, out } = await explain('index-cliff', '--plans');
     expect(status).toBe(0);

@@ -84,6 +84,7 @@ describe('the text report', () => {
     const served = (latency: number, service: number) => ({
       'clients.web.latency.p50': latency,
       'clients.web.latency.service.p50': service,
+      'clients.web.queue.fraction': 0.9,
       'waits.IO.DataFileRead': 0.88,
       'waits.CPU': 0.12,
     });

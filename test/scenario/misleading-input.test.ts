@@ -9,7 +9,7 @@ describe('a threshold without a unit', () => {
     ['latency.p99 < 35', 'means 35 s'],
     ['5 > outage.write', 'means 5 s'],
     ['latency.p99 < latency.p50 + 2', 'means 2 s'],
-    ['availability.write > 99.9', 'means 9,990%'],
+    ['availability.write > 99.9', 'means 9,990 %'],
     ['servers.pg1.wal.bytes < 500', 'means 500 bytes'],
   ])('warns in %s', (comparison, reading) => {
     expect(warnings(checking(comparison))).toEqual([expect.stringContaining(reading)]);

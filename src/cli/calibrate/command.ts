@@ -7,6 +7,7 @@ import { CalibrationError } from '../../calibrate/session.ts';
 import { isServerUrl } from '../../import/live/connection.ts';
 import { ImportError } from '../../import/reader.ts';
 import { printable } from '../../import/secrets.ts';
+import { read } from '../../measure/reading.ts';
 import { extendGrace } from '../../platform/interrupt.ts';
 import { isDevice, obstacleTo, writeWhole } from '../../platform/output-files.ts';
 import { isFile } from '../../platform/paths.ts';
@@ -129,5 +130,5 @@ async function predict(model: Model, text: string): Promise<number> {
   const [run] = loaded.scenario.runs;
   const result = await run!.simulate(run!.seed, () => {});
   if ('refused' in result) throw new Error(result.refused.map(formatProblem).join('\n'));
-  return result.metrics['throughput.tps'] ?? 0;
+  return read(result.metrics).amount('throughput.tps');
 }

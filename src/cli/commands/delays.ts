@@ -1,4 +1,5 @@
 import type { Cause, Causes, Settings } from '../../components/outage-causes.ts';
+import { type Match, read } from '../../measure/reading.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
 import { begunPhases, lateLines, lengthOf, outageLines } from '../../report/terminal/outages.ts';
 import type { Style } from '../../report/terminal/style.ts';
@@ -17,7 +18,7 @@ const LEAST_SHARE = 0.05;
 
 /** Returns one delay per outage, with its phases and their causes. */
 export function outageDelays(run: RunResult, causes: readonly Causes[]): Delay[] {
-  const withoutWrites = run.metrics['outage.write'] ?? 0;
+  const withoutWrites = read(run.metrics).value('outage.write');
   return run.outages.map((outage, i) => ({
     lines: (style) => outageLines(outage, causes[i]!, withoutWrites, style),
     instead: settingsToTry(outage, causes[i]!),
@@ -49,7 +50,7 @@ function totalOf({ outages }: RunResult, first: RunResult, place: number): numbe
 const endOf = (outage: Outage) => outage.at + (lengthOf(outage) ?? Infinity);
 
 const longestOf = ({ metrics }: RunResult, group: string) =>
-  metrics[`clients.${group}.outage.write`] ?? 0;
+  read(metrics).value(`clients.${group}.outage.write`);
 
 /**
  * Returns the client groups whose write downtime exceeded every outage. An outage ends when the
@@ -57,18 +58,20 @@ const longestOf = ({ metrics }: RunResult, group: string) =>
  */
 export function lateGroups(run: RunResult): string[] {
   const known = run.outages.map((outage) => lengthOf(outage) ?? Infinity);
-  const longest = Math.max(run.metrics['outage.write'] ?? 0, ...known);
   if (run.outages.length === 0) return [];
-  return Object.keys(run.metrics).flatMap((metric) => {
-    const [, group] = /^clients\.(.+)\.outage\.write$/.exec(metric) ?? [];
-    return group && longestOf(run, group) > longest * (1 + LEAST_SHARE) + 1 ? [group] : [];
-  });
+  const all = read(run.metrics);
+  const longest = Math.max(...known, ...all.all('outage.write').map(({ value }) => value));
+  const isLate = ({ value }: Match) => value > longest * (1 + LEAST_SHARE) + 1;
+  return all
+    .all('clients.<clients>.outage.write')
+    .filter(isLate)
+    .map(({ subject }) => subject);
 }
 
 /** Returns one delay per late group, explaining how the group finds the primary. */
 export function lateDelays(run: RunResult, causes: ReadonlyMap<string, Cause>): Delay[] {
   return [...causes].map(([group, cause]) => ({
-    lines: (style) => lateLines(group, longestOf(run, group), cause, style),
+    lines: (style) => lateLines(group, longestOf(run, group)!, cause, style),
     instead: cause.instead,
     lengthIn: (other) => longestOf(other, group),
   }));

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Settings } from '../../components/outage-causes.ts';
+import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { poolLines } from '../../report/pool-notes.ts';
 import { backlogLines, deadlockLines } from '../../report/terminal/backlog.ts';
@@ -231,7 +232,8 @@ function explained(
 
 /** Reports the longest gap between writes if no outage accounts for it. */
 function unexplained({ outages, metrics }: RunResult, style: Style): string[] {
-  const longest = metrics['outage.write'] ?? 0;
+  const longest = read(metrics).value('outage.write');
+  if (longest === null) return [];
   const known = outages.reduce((sum, each) => sum + (lengthOf(each) ?? Infinity), 0);
   if (outages.length > 0 && longest <= known + 1) return [];
   const text =
@@ -242,5 +244,7 @@ function unexplained({ outages, metrics }: RunResult, style: Style): string[] {
 
 /** Returns the mean number of lost commits per run. */
 function lostIn(runs: readonly RunResult[]): number {
-  return runs.reduce((sum, { metrics }) => sum + (metrics['commits.lost'] ?? 0), 0) / runs.length;
+  return (
+    runs.reduce((sum, { metrics }) => sum + read(metrics).amount('commits.lost'), 0) / runs.length
+  );
 }

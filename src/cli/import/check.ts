@@ -1,5 +1,6 @@
 /** Checks an imported scenario before it is written: loads it and runs it briefly. */
 import type { CheckResult, ScenarioFiles } from '../../import/import.ts';
+import { read } from '../../measure/reading.ts';
 import type { KnownPlans } from '../../sql/planner/plans.ts';
 import type { FinishedRun, Model, Source } from '../../workers/model.ts';
 
@@ -24,15 +25,16 @@ export function checkWith(model: Model, schemaFile: string | null) {
   };
 }
 
-function trialWarnings({ metrics }: FinishedRun, rate: number, seconds: number): string[] {
-  const warnings = Object.entries(metrics).flatMap(([metric, errors]) => {
-    const [, name, state] = /^transactions\.([^.]+)\.errors\.(\w+)$/.exec(metric) ?? [];
-    const completed = metrics[`transactions.${name}.count`] ?? 0;
-    if (name === undefined || !errors || errors < 0.05 * completed) return [];
+/** Warns about transactions that often fail in a trial run, or else about a rate that it missed. */
+export function trialWarnings({ metrics }: FinishedRun, rate: number, seconds: number): string[] {
+  const failures = read(metrics).ranked('transactions.<transaction>.errors.<sqlstate>');
+  const warnings = failures.flatMap(({ parts: [name, state], value: errors }) => {
+    const completed = read(metrics).amount(`transactions.${name}.latency.count`);
+    if (errors < 0.05 * completed) return [];
     const times = `${errors} of ${errors + completed} times`;
     return [`in a trial run, ${name} failed ${times} with SQLSTATE ${state}; edit its parameters`];
   });
-  const throughput = metrics['throughput.tps'] ?? 0;
+  const throughput = read(metrics).amount('throughput.tps');
   if (warnings.length === 0 && rate * seconds >= 200 && throughput < 0.7 * rate) {
     const reached = `${Math.round(throughput)} of ${Math.round(rate)} transactions/s`;
     warnings.push(`a trial run reached ${reached}; check the hardware and the number of clients`);

@@ -1,36 +1,39 @@
 /** Describes outages that lasted to the end of a run. */
 
 import { formatFixedSeconds } from '../../kernel/format.ts';
-import type { Outage, RunResult } from '../result.ts';
+import { type Metrics, type Reading, read } from '../reading.ts';
+import type { Outage } from '../result.ts';
 import { busyShares } from '../utilization/busy-time.ts';
 import { poolLoads } from '../utilization/pool-load.ts';
 import type { Warning } from '../warnings.ts';
 
-type Metrics = RunResult['metrics'];
-
-const ONGOING = /^(?:clients\.([^.]+)\.)?outage\.(read|write)\.ongoing$/;
-
 /** Returns a warning for reads and for writes, or else for each client group, that stayed down. */
 export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]): Warning[] {
-  return Object.keys(metrics).flatMap((name): Warning | [] => {
-    const seconds = name.endsWith('.ongoing') ? metrics[name] : null;
-    const [, group, kind] = (seconds && ONGOING.exec(name)) || [];
-    if (!seconds || kind === undefined) return [];
-    if (group !== undefined && metrics[`outage.${kind}.ongoing`]) return [];
-    const prefix = group === undefined ? '' : `clients.${group}.`;
-    const of = (metric: string) => metrics[prefix + metric] ?? 0;
+  const all = read(metrics);
+  const down = [
+    ...all.all('outage.{read,write}.ongoing'),
+    ...all.all('clients.<clients>.outage.{read,write}.ongoing'),
+  ];
+  return down.flatMap(({ parts, value: seconds }): Warning | [] => {
+    const [kind, group] = [parts.at(-1)!, parts.at(-2)];
+    if (seconds === 0 || (group !== undefined && all.exceeds(`outage.${kind}.ongoing`))) return [];
+    const own = group === undefined ? all : read(metrics, `clients.${group}`);
     const outage = outageCause(outages, kind);
     // A single transaction, whether it is still open or was cancelled, is not an outage.
-    if (!outage && !of(`latency.${kind}.count`) && failedAttempts(metrics, prefix, kind) <= 1)
+    if (
+      !outage &&
+      !own.exceeds(`latency.${kind}.count`) &&
+      failedAttempts(metrics, group, kind) <= 1
+    )
       return [];
     const whose = group === undefined ? `${kind}s` : `${kind}s of the clients ${group}`;
-    const unfinished = of('unfinished');
+    const unfinished = own.amount('unfinished');
     const left =
       unfinished === 0
         ? 'Latency covers only the transactions that succeeded'
         : `${unfinished} unfinished ${unfinished === 1 ? 'transaction is' : 'transactions are'} ` +
           'missing from the latency metrics';
-    const cause = outage ?? symptom(metrics, prefix);
+    const cause = outage ?? symptom(metrics, own);
     const text =
       `${whose} were still down at the end of the run, after ${formatFixedSeconds(seconds, 1)}: ` +
       `${cause}. ${left}, and the downtime is a lower bound`;
@@ -39,16 +42,12 @@ export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]):
   });
 }
 
-/** Counts the errors and unfinished transactions of the groups under `prefix` that are down. */
-function failedAttempts(metrics: Metrics, prefix: string, kind: string): number {
-  const suffix = `outage.${kind}.ongoing`;
-  const down = Object.keys(metrics)
-    .filter((name) => name.startsWith(prefix || 'clients.') && name.endsWith(suffix))
-    .flatMap((name) => (metrics[name] ? [name.slice(0, -suffix.length)] : []));
-  return (down.length > 0 ? down : [prefix]).reduce(
-    (sum, each) => sum + (metrics[`${each}errors`] ?? 0) + (metrics[`${each}unfinished`] ?? 0),
-    0,
-  );
+/** Counts the errors and unfinished transactions of `group`, or else of all groups that are down. */
+function failedAttempts(metrics: Metrics, group: string | undefined, kind: string): number {
+  const down = read(metrics).ranked(`clients.<clients>.outage.${kind}.ongoing`);
+  const groups = group === undefined ? down.map(({ subject }) => subject) : [group];
+  const scopes = groups.length > 0 ? groups.map((each) => `clients.${each}`) : [''];
+  return scopes.reduce((sum, scope) => sum + read(metrics, scope).total('{errors,unfinished}'), 0);
 }
 
 /** Explains the latest outage that has not ended; null if there is none. */
@@ -70,18 +69,15 @@ function outageCause(outages: readonly Outage[], kind: string): string | null {
 }
 
 /** Names the commonest error and the main wait, when no server change explains an outage. */
-function symptom(metrics: Metrics, prefix: string): string {
-  const head = `${prefix}errors.`;
-  const [commonest] = Object.keys(metrics)
-    .filter((name) => name.startsWith(head) && metrics[name])
-    .sort((a, b) => metrics[b]! - metrics[a]!);
+function symptom(metrics: Metrics, clients: Reading): string {
+  const [commonest] = clients.ranked('errors.<sqlstate>');
   const [wait] = busyShares(metrics);
-  const pool = poolLoads(metrics).find(({ name }) => metrics[`${name}.waiting.end`]);
+  const pool = poolLoads(metrics).find(({ name }) => read(metrics, name).exceeds('waiting.end'));
   const facts = [
-    ...(commonest ? [`the commonest error was SQLSTATE ${commonest.slice(head.length)}`] : []),
+    ...(commonest ? [`the commonest error was SQLSTATE ${commonest.subject}`] : []),
     ...(pool ? [`clients were waiting for a server connection in ${pool.name}`] : []),
     // CPU is no explanation: clients that hang on a dead connection cause no wait on any server.
-    ...(wait && wait.event !== 'CPU' && !pool && metrics[`${prefix}unfinished`]
+    ...(wait && wait.event !== 'CPU' && !pool && clients.exceeds('unfinished')
       ? [`the servers' main wait event was ${wait.event}`]
       : []),
   ];

@@ -1,10 +1,8 @@
 /** Finds the resource that was closest to its limit during a run. */
 
-import type { RunResult } from '../result.ts';
+import { type Metrics, type Reading, read } from '../reading.ts';
 import { busyShares } from './busy-time.ts';
 import { poolLoads } from './pool-load.ts';
-
-type Metrics = RunResult['metrics'];
 
 export interface Busiest {
   /** For example `pg1 CPU`, `WAL flush` or `app sessions`. */
@@ -33,37 +31,41 @@ const WAITS: readonly (readonly [RegExp, string])[] = [
  * stands for them. A saturated resource fills the queues in front of it, so it takes precedence.
  */
 export function busiestResource(metrics: Metrics): Busiest | null {
-  const servers = serversIn(metrics);
-  const groups = named(metrics, /^clients\.([^.]+)\.sessions$/);
   const pools = poolLoads(metrics);
   const backToFront = [
     busiestDevice(metrics),
-    highest(pools.map(({ name, cpu }) => ({ resource: `${name} CPU`, utilization: cpu }))),
-    highest(pools.map(({ name, utilization }) => ({ resource: `${name} slots`, utilization }))),
+    highest(pools.map(({ name, cpu }) => inUse(`${name} CPU`, cpu))),
+    highest(pools.map(({ name, utilization }) => inUse(`${name} slots`, utilization))),
   ];
   const saturated = backToFront.find((each) => each && each.utilization >= SATURATED);
   if (saturated) return saturated;
-  const sessions = sessionsOf(metrics, groups);
-  const wait = mainWait(metrics, servers, groups);
+  const sessions = sessionsOf(metrics);
+  const wait = mainWait(metrics);
   const isWaiting = wait && wait.utilization >= (sessions?.utilization ?? 0) / 2;
   return highest([...backToFront, isWaiting ? wait : sessions]);
 }
 
 /** Returns the busiest of the servers' and storage nodes' CPUs, disks and WAL replay, or null. */
 export function busiestDevice(metrics: Metrics): Busiest | null {
+  const servers = read(metrics).subjects('servers.<server>.cpu.utilization');
+  const nodes = read(metrics).all('storage.busiest_node.{cpu,disk}');
   return highest([
-    ...serversIn(metrics).flatMap((server) => devicesOf(metrics, server)),
-    { resource: 'storage node CPU', utilization: metrics['storage.busiest_node.cpu'] ?? 0 },
-    { resource: 'storage node disk', utilization: metrics['storage.busiest_node.disk'] ?? 0 },
+    ...servers.flatMap((server) => devicesOf(metrics, server)),
+    ...nodes.map(({ subject, value }) =>
+      inUse(`storage node ${subject.replace('cpu', 'CPU')}`, value),
+    ),
   ]);
 }
 
-function serversIn(metrics: Metrics): string[] {
-  return named(metrics, /^servers\.([^.]+)\.cpu\.utilization$/);
+/** Returns null for a resource whose utilization is not measured. */
+export function inUse(resource: string, utilization: number | null): Busiest | null {
+  return utilization === null ? null : { resource, utilization };
 }
 
-function named(metrics: Metrics, pattern: RegExp): string[] {
-  return Object.keys(metrics).flatMap((name) => pattern.exec(name)?.[1] ?? []);
+/** Returns the share of time in which a standby's startup process replayed WAL. */
+export function replayUtilization(server: Reading): number {
+  const events = ['CPU', 'IO.DataFileRead', 'IO.DataFileWrite', 'IPC.BufferIo'];
+  return events.reduce((sum, event) => sum + server.amount(`startup.waits.${event}`), 0);
 }
 
 function highest(candidates: readonly (Busiest | null)[]): Busiest | null {
@@ -73,14 +75,12 @@ function highest(candidates: readonly (Busiest | null)[]): Busiest | null {
   );
 }
 
-function devicesOf(metrics: Metrics, server: string): Busiest[] {
-  const of = (name: string) => metrics[`servers.${server}.${name}`] ?? 0;
-  const replaying = ['CPU', 'IO.DataFileRead', 'IO.DataFileWrite', 'IPC.BufferIo'];
-  const replay = replaying.reduce((sum, event) => sum + of(`startup.waits.${event}`), 0);
+function devicesOf(metrics: Metrics, server: string): (Busiest | null)[] {
+  const own = read(metrics, `servers.${server}`);
   return [
-    { resource: `${server} CPU`, utilization: of('cpu.utilization') },
-    { resource: `${server} disk`, utilization: of('disk.utilization') },
-    { resource: `${server} replay`, utilization: replay },
+    inUse(`${server} CPU`, own.value('cpu.utilization')),
+    inUse(`${server} disk`, own.value('disk.utilization')),
+    inUse(`${server} replay`, replayUtilization(own)),
   ];
 }
 
@@ -88,30 +88,28 @@ function devicesOf(metrics: Metrics, server: string): Busiest[] {
  * Returns the utilization of all sessions by Little's law, or that of a saturated group whose
  * arrivals queue for a session.
  */
-function sessionsOf(metrics: Metrics, groups: readonly string[]): Busiest | null {
+function sessionsOf(metrics: Metrics): Busiest | null {
   let [busy, all] = [0, 0];
   const queued: Busiest[] = [];
-  for (const group of groups) {
-    const of = (name: string) => metrics[`clients.${group}.${name}`] ?? 0;
-    const own = Math.min(of('sessions'), of('throughput.tps') * of('latency.service.mean'));
-    const utilization = own / of('sessions');
-    if (utilization >= SATURATED && of('latency.mean') > 2 * of('latency.service.mean'))
+  const groups = read(metrics).all('clients.<clients>.sessions');
+  for (const { subject: group, value: sessions } of groups) {
+    const clients = read(metrics, `clients.${group}`);
+    const service = clients.value('latency.service.mean');
+    all += sessions;
+    if (service === null) continue;
+    const own = Math.min(sessions, clients.amount('throughput.tps') * service);
+    const utilization = own / sessions;
+    if (utilization >= SATURATED && clients.exceeds('latency.mean', 2 * service))
       queued.push({ resource: `${group} sessions`, utilization, clients: group });
     busy += own;
-    all += of('sessions');
   }
   const overall = all > 0 ? { resource: 'client sessions', utilization: busy / all } : null;
   return highest([...queued, overall]);
 }
 
-function mainWait(
-  metrics: Metrics,
-  servers: readonly string[],
-  groups: readonly string[],
-): Busiest | null {
-  const sum = (names: string[]) => names.reduce((all, name) => all + (metrics[name] ?? 0), 0);
-  const active = sum(servers.map((server) => `servers.${server}.connections.active`));
-  const sessions = sum(groups.map((group) => `clients.${group}.sessions`));
+function mainWait(metrics: Metrics): Busiest | null {
+  const active = read(metrics).total('servers.<server>.connections.active');
+  const sessions = read(metrics).total('clients.<clients>.sessions');
   if (sessions === 0) return null;
   const shares = new Map<string, number>();
   for (const { event, share } of busyShares(metrics)) {

@@ -1,12 +1,11 @@
 /** Finds the servers whose results depend mainly on CPU costs. */
 
-import type { RunResult } from '../result.ts';
+import { type Metrics, read } from '../reading.ts';
 import { SATURATED } from './busiest.ts';
-
-type Metrics = RunResult['metrics'];
+import { waitShares } from './busy-time.ts';
 
 /** Lightweight locks that are held during I/O, so that the disk decides their waits. */
-const HELD_FOR_IO = /^waits\.LWLock\.(WALWrite|ControlFile|SubtransBuffer)$/;
+const HELD_FOR_IO = /^LWLock\.(WALWrite|ControlFile|SubtransBuffer)$/;
 
 /**
  * Returns those of `servers` whose CPUs, or whose single WAL replay process, are saturated with
@@ -14,13 +13,12 @@ const HELD_FOR_IO = /^waits\.LWLock\.(WALWrite|ControlFile|SubtransBuffer)$/;
  * returns the server with the most active backends.
  */
 export function cpuBoundServers(metrics: Metrics, servers: readonly string[]): string[] {
-  const of = (server: string, name: string) => metrics[`servers.${server}.${name}`] ?? 0;
-  const saturated = servers.filter(
-    (server) =>
-      Math.max(of(server, 'cpu.utilization'), of(server, 'startup.waits.CPU')) >= SATURATED,
+  const of = (server: string) => read(metrics, `servers.${server}`);
+  const saturated = servers.filter((server) =>
+    ['cpu.utilization', 'startup.waits.CPU'].some((name) => of(server).amount(name) >= SATURATED),
   );
   if (saturated.length > 0 || !mostlyComputes(metrics)) return saturated;
-  const active = (server: string) => of(server, 'connections.active');
+  const active = (server: string) => of(server).amount('connections.active');
   return [...servers].sort((a, b) => active(b) - active(a)).slice(0, 1);
 }
 
@@ -30,11 +28,10 @@ export function cpuBoundServers(metrics: Metrics, servers: readonly string[]): s
  */
 function mostlyComputes(metrics: Metrics): boolean {
   let [computing, other] = [0, 0];
-  for (const name of Object.keys(metrics)) {
-    if (!name.startsWith('waits.') || name.startsWith('waits.Lock.')) continue;
-    const contends = name.startsWith('waits.LWLock.') && !HELD_FOR_IO.test(name);
-    if (contends || name === 'waits.CPU') computing += metrics[name] ?? 0;
-    else other += metrics[name] ?? 0;
+  for (const { event, share } of waitShares(metrics)) {
+    const contends = event.startsWith('LWLock.') && !HELD_FOR_IO.test(event);
+    if (contends || event === 'CPU') computing += share;
+    else if (!event.startsWith('Lock.')) other += share;
   }
   return computing > other;
 }

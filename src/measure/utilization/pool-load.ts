@@ -1,13 +1,11 @@
 /** Summarizes the load on every connection pooler of a run, whichever product it is. */
-import type { RunResult } from '../result.ts';
-
-type Metrics = RunResult['metrics'];
+import { type Metrics, read } from '../reading.ts';
 
 export interface PoolLoad {
   /** The prefix of the pooler's metrics, such as `pgbouncer.main`. */
   readonly name: string;
-  /** The mean share of the pool's server connections that clients held. */
-  readonly utilization: number;
+  /** The mean share of the pool's server connections that clients held; null without a limit. */
+  readonly utilization: number | null;
   /** The utilization of the pooler's busiest process or thread, as a share of one core. */
   readonly cpu: number;
   /** The mean number of clients that waited for a server connection. */
@@ -18,16 +16,17 @@ export interface PoolLoad {
 
 /** Any component that reports `SECTION.NAME.waiting` and `SECTION.NAME.servers` is a pooler. */
 export function poolLoads(metrics: Metrics): PoolLoad[] {
-  return Object.keys(metrics).flatMap((metric) => {
-    const name = /^([^.]+\.[^.]+)\.waiting\.mean$/.exec(metric)?.[1];
-    if (name === undefined || !(`${name}.servers.max` in metrics)) return [];
-    const of = (suffix: string) => metrics[`${name}.${suffix}`] ?? null;
+  const waiting = read(metrics).all('<section>.<pool>.waiting.mean');
+  return waiting.flatMap(({ parts, value }) => {
+    const name = parts.join('.');
+    const own = read(metrics, name);
+    if (own.value('servers.max') === null) return [];
     return {
       name,
-      utilization: of('utilization') ?? 0,
-      cpu: of('cpu.utilization') ?? 0,
-      waiting: of('waiting.mean') ?? 0,
-      wait: of('wait.mean'),
+      utilization: own.value('utilization'),
+      cpu: own.amount('cpu.utilization'),
+      waiting: value,
+      wait: own.value('wait.mean'),
     };
   });
 }

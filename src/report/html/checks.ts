@@ -2,6 +2,7 @@
 
 import { formatCount, formatFixedSeconds } from '../../kernel/format.ts';
 import { checksOf } from '../../measure/checks.ts';
+import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { withoutRepetitions } from '../terminal/events.ts';
 import { invariantLabel, outcomeOf, sides } from '../verdicts.ts';
@@ -105,7 +106,7 @@ function events(run: RunResult): Markup | null {
 }
 
 function losses(run: RunResult): Markup | null {
-  const lost = run.metrics['commits.lost'] ?? 0;
+  const lost = read(run.metrics).amount('commits.lost');
   if (run.losses.length === 0 || lost === 0) return null;
   const rows = run.losses.slice(0, MOST_LOSSES).map(({ session, lsn, acknowledgedAt, cause }) => {
     const at = formatFixedSeconds(acknowledgedAt);

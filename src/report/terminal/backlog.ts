@@ -1,3 +1,4 @@
+import { type Metrics, type Reading, read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { busyShares } from '../../measure/utilization/busy-time.ts';
 import { isDisrupted } from '../downtime.ts';
@@ -17,27 +18,30 @@ const FEW_QUEUED = 0.25;
  */
 export function backlogLines(runs: readonly RunResult[], style: Style): string[] {
   return runs.flatMap((run) =>
-    Object.keys(run.metrics).flatMap((name) => {
-      const [, group] = /^clients\.(.+)\.latency\.p50$/.exec(name) ?? [];
-      const overload = group === undefined ? null : overloadText(run, `clients.${group}.`);
-      if (overload === null) return [];
-      const text = `${runs.length > 1 ? `${run.variant}, ` : ''}${group}: ${overload}`;
-      return wrap(text, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`));
-    }),
+    read(run.metrics)
+      .subjects('clients.<clients>.latency.p50')
+      .flatMap((group) => {
+        const overload = overloadText(run, read(run.metrics, `clients.${group}`));
+        if (overload === null) return [];
+        const text = `${runs.length > 1 ? `${run.variant}, ` : ''}${group}: ${overload}`;
+        return wrap(text, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`));
+      }),
   );
 }
 
 /** Describes a group's overload, lasting or at the peak of a varying load; null if it has none. */
-function overloadText(run: RunResult, clients: string): string | null {
+function overloadText(run: RunResult, clients: Reading): string | null {
   const { metrics, series } = run;
-  const seconds = (name: string) => formatValue(metrics[clients + name] ?? null, 'seconds');
-  const wait = metrics[`${clients}queue.longest_wait`] ?? 0;
-  const slowest = metrics[`${clients}latency.service.p99`] ?? 0;
-  const isLong = wait >= Math.max(LONG_WAIT, TIMES_ITS_SERVICE * slowest);
+  const seconds = (name: string) => formatValue(clients.value(name), 'seconds');
+  const wait = clients.value('queue.longest_wait');
+  const isLong =
+    wait !== null &&
+    wait >= LONG_WAIT &&
+    !clients.exceeds('latency.service.p99', wait / TIMES_ITS_SERVICE);
   const isPeak = isLong && series['offered.tps'] !== undefined && !isDisrupted(run);
-  const offered = metrics[`${clients}offered.tps`] ?? 0;
-  const hasCaughtUp = isPeak && (metrics[`${clients}throughput.tps`] ?? 0) >= 0.99 * offered;
-  if (!hasCaughtUp && isBehind(metrics, clients)) {
+  const offered = clients.amount('offered.tps');
+  const hasCaughtUp = isPeak && clients.amount('throughput.tps') >= 0.99 * offered;
+  if (!hasCaughtUp && isBehind(clients)) {
     return (
       'overloaded; transactions arrive faster than they complete. Median latency is ' +
       `${seconds('latency.p50')}, of which ${seconds('latency.service.p50')} is execution ` +
@@ -61,9 +65,8 @@ const MUCH_IN_LOCKS = 0.2;
  */
 export function deadlockLines(runs: readonly RunResult[], style: Style): string[] {
   return runs.flatMap(({ variant, metrics }) => {
-    const deadlocks = metrics['errors.40P01'] ?? 0;
-    const inLocks = ['transactionid', 'tuple'].map((event) => metrics[`waits.Lock.${event}`] ?? 0);
-    const share = inLocks[0]! + inLocks[1]!;
+    const deadlocks = read(metrics).amount('errors.40P01');
+    const share = read(metrics).total('waits.Lock.{transactionid,tuple}');
     if (deadlocks === 0 || share < MUCH_IN_LOCKS) return [];
     const text =
       `${runs.length > 1 ? `${variant}: ` : ''}${deadlocks} deadlocks, each detected only ` +
@@ -75,20 +78,25 @@ export function deadlockLines(runs: readonly RunResult[], style: Style): string[
 }
 
 /** Whether the median latency is higher than an outage or slow transactions can explain. */
-function isBehind(metrics: RunResult['metrics'], clients: string): boolean {
-  const of = (name: string) => metrics[clients + name] ?? 0;
-  const queued = metrics[`${clients}queue.fraction`];
-  if (queued === null) return false; // in a closed loop, nothing arrives while a session is busy
-  if (queued !== undefined && queued < FEW_QUEUED && !of('pool.wait.p50')) return false;
-  const acknowledged = of('commits.acknowledged');
-  if (acknowledged > 0 && of('retries') >= acknowledged) return false; // the latency is retry delay
-  const latency = of('latency.p50');
-  const slowest = Math.max(of('latency.service.p99'), of('outage.read'), of('outage.write'));
-  return latency > TIMES_ITS_SERVICE * of('latency.service.p50') && latency > slowest;
+function isBehind(clients: Reading): boolean {
+  const queued = clients.value('queue.fraction');
+  const latency = clients.value('latency.p50');
+  // In a closed loop, nothing arrives while a session is busy.
+  if (queued === null || latency === null) return false;
+  if (queued < FEW_QUEUED && !clients.exceeds('pool.wait.p50')) return false;
+  const acknowledged = clients.amount('commits.acknowledged');
+  // The latency is retry delay.
+  if (acknowledged > 0 && clients.amount('retries') >= acknowledged) return false;
+  const explanations = ['latency.service.p99', 'outage.{read,write}'].flatMap((each) =>
+    clients.all(each),
+  );
+  const service = clients.value('latency.service.p50');
+  if (service === null || latency <= TIMES_ITS_SERVICE * service) return false;
+  return explanations.every(({ value }) => value < latency);
 }
 
 /** Describes the largest wait event, or returns an empty string if there is none. */
-function heldUpBy(metrics: RunResult['metrics']): string {
+function heldUpBy(metrics: Metrics): string {
   const [main] = busyShares(metrics);
   if (main === undefined) return '';
   const share = formatValue(main.share, 'fraction');

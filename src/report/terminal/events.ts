@@ -1,4 +1,5 @@
 import { formatCount, formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
+import { read } from '../../measure/reading.ts';
 import type { RunEvent, RunResult } from '../../measure/result.ts';
 import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import { listed } from '../../scenario/problem.ts';
@@ -116,7 +117,7 @@ function mostTelling(events: readonly RunEvent[]): readonly RunEvent[] {
 
 /** Renders the first few lost commits, grouped by cause. */
 export function lossLines(run: RunResult, style: Style): string[] {
-  const lost = run.metrics['commits.lost'] ?? 0;
+  const lost = read(run.metrics).amount('commits.lost');
   if (run.losses.length === 0 || lost === 0) return [];
   const shown = run.losses.slice(0, MOST_LOSSES);
   const session = Math.max(...shown.map((loss) => loss.session.length));
@@ -151,21 +152,21 @@ export function claimLines(run: RunResult, style: Style): string[] {
 /** Renders the hit ratio and its error for servers whose buffer cache was sampled. */
 export function sampleLines(runs: readonly RunResult[], style: Style): string[] {
   return runs.flatMap(({ variant, metrics }) =>
-    Object.keys(metrics).flatMap((name) => {
-      const [, server] = /^servers\.(.+)\.buffers\.sampled_one_of$/.exec(name) ?? [];
-      const oneOf = metrics[name] ?? 1;
-      if (server === undefined || oneOf <= 1) return [];
-      const of = (what: string) => metrics[`servers.${server}.buffers.${what}`] ?? null;
-      const [ratio, error] = [of('hit_ratio'), of('hit_ratio.error')];
-      const where = runs.length > 1 ? `${variant}, ${server}` : server;
-      const known =
-        ratio === null || error === null
-          ? 'no buffer accesses'
-          : `buffer hit ratio ${formatValue(ratio, 'fraction')} ± ` +
-            formatValue(error, 'fraction');
-      const text = `${where}: ${known} (estimated by sampling 1 page in ${formatCount(oneOf)})`;
-      return wrap(text, style.width - 2, 4).map((line) => `  ${line}`);
-    }),
+    read(metrics)
+      .all('servers.<server>.buffers.sampled_one_of')
+      .flatMap(({ subject: server, value: oneOf }) => {
+        if (oneOf <= 1) return [];
+        const buffers = read(metrics, `servers.${server}.buffers`);
+        const [ratio, error] = [buffers.value('hit_ratio'), buffers.value('hit_ratio.error')];
+        const where = runs.length > 1 ? `${variant}, ${server}` : server;
+        const known =
+          ratio === null || error === null
+            ? 'no buffer accesses'
+            : `buffer hit ratio ${formatValue(ratio, 'fraction')} ± ` +
+              formatValue(error, 'fraction');
+        const text = `${where}: ${known} (estimated by sampling 1 page in ${formatCount(oneOf)})`;
+        return wrap(text, style.width - 2, 4).map((line) => `  ${line}`);
+      }),
   );
 }
 

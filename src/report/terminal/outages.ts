@@ -1,5 +1,6 @@
 import type { Cause, Causes } from '../../components/outage-causes.ts';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
+import { type Metrics, read } from '../../measure/reading.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
 import { pairedDifference } from '../../measure/statistics/estimates.ts';
 import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.ts';
@@ -43,18 +44,18 @@ export function begunPhases({ phases }: Outage): Outage['phases'] {
 
 /**
  * Renders an outage phase by phase, with the cause of each phase's length. `withoutWrites` is the
- * run's write downtime in seconds. If the outage is longer than that, clients were still writing to
- * the old primary during part of it.
+ * run's write downtime in seconds, or null if no client writes. If the outage is longer than that,
+ * clients were still writing to the old primary during part of it.
  */
 export function outageLines(
   outage: Outage,
   causes: Causes,
-  withoutWrites: number,
+  withoutWrites: number | null,
   style: Style,
 ): string[] {
   const total = lengthOf(outage);
   const what =
-    total !== null && total > withoutWrites + 1
+    total !== null && (withoutWrites === null || total > withoutWrites + 1)
       ? `until ${outage.to} accepted writes`
       : 'of write downtime';
   const lasted =
@@ -193,11 +194,8 @@ function mainCost({ event }: BusyShare, standbyNames: string): string {
 }
 
 /** Notes when backends waited longer for their clients inside transactions than they were busy. */
-function idleInTransaction(metrics: RunResult['metrics']): string[] {
-  const total = (state: string) =>
-    Object.keys(metrics)
-      .filter((name) => name.endsWith(`.connections.${state}`))
-      .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
+function idleInTransaction(metrics: Metrics): string[] {
+  const total = (state: string) => read(metrics).total(`servers.<server>.connections.${state}`);
   const ratio = total('idle_in_transaction') / total('active');
   if (!(ratio > 1)) return [];
   return [

@@ -1,4 +1,4 @@
-import { formatWhole } from '../../kernel/format.ts';
+import { formatShare } from '../../kernel/format.ts';
 import { definitionOf, unitOfName } from '../../measure/catalog.ts';
 import type { MetricDefinition } from '../../measure/family.ts';
 import { COUNT_UNITS, SIZE_UNITS, TIME_UNITS } from '../units.ts';
@@ -148,8 +148,7 @@ function readingOf(value: number, measured: Expression): string | null {
   if (kindOf(dimensionOf(measured)!) === kindOf(DURATION))
     return `so it means ${value} s; write ${value}s or ${value}ms`;
   const unit = measured.kind === 'metric' ? unitOfMetric(measured.name) : undefined;
-  if (unit === 'fraction' && value > 1)
-    return `so it means ${formatWhole(100 * value)}%; write ${value}%`;
+  if (unit === 'fraction' && value > 1) return `so it means ${formatShare(value)}; write ${value}%`;
   if ((unit !== 'bytes' && unit !== 'bytes/s') || value >= FEW_BYTES) return null;
   return `so it means ${value} ${unit}; add a unit, as in ${value}${unit.replace('bytes', 'MB')}`;
 }

@@ -2,6 +2,7 @@
 
 import { formatPercent } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
+import { read } from '../../measure/reading.ts';
 import { SATURATED } from '../../measure/utilization/busiest.ts';
 import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
 import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
@@ -118,18 +119,18 @@ function primaryWarnings({ trial: { run, result } }: Judged): Warning[] {
   const { servers, hosts } = run.scenario;
   const primaries = [...servers.values()].filter(({ standbyOf }) => standbyOf === null);
   return primaries.flatMap(({ name, host, start }) => {
-    const of = (metric: string) => result.metrics[`servers.${name}.${metric}`] ?? 0;
+    const own = read(result.metrics, `servers.${name}`);
     const { instance } = hosts.get(host)!.machine;
     const baseline = instance?.cpuCredits?.baseline ?? Number.POSITIVE_INFINITY;
     return [
       ...warnIf(
-        of('cpu.utilization') > baseline,
+        own.exceeds('cpu.utilization', baseline),
         { code: 'burstable-cpu', instance: instance?.name ?? '' },
         `${instance?.name} is burstable: above ${formatPercent(baseline)} CPU it needs ` +
           'unlimited mode, and the CPU time costs extra',
       ),
       ...warnIf(
-        start.areImagesLogged && of('wal.bytes') > 0 && of('wal.fpi_bytes') === 0,
+        start.areImagesLogged && own.exceeds('wal.bytes') && own.value('wal.fpi_bytes') === 0,
         { code: 'model-limit' },
         '`start.full_page_images: logged` leaves out full-page images, which a higher load would ' +
           'log more often. To include them, add --set start.full_page_images=due',

@@ -1,5 +1,6 @@
 /** Judges one simulation of a capacity search. */
 import { toSeconds } from '../../kernel/time.ts';
+import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
 import { loadAt, peakLoad } from '../../scenario/offered-load.ts';
@@ -36,7 +37,7 @@ export function probeOf(trial: Trial, today: Trial): Probe {
   return {
     factor,
     load: rate + ofClosedLoops,
-    throughput: metrics['throughput.tps'] ?? 0,
+    throughput: read(metrics).amount('throughput.tps'),
     sessions,
     latency: { p50: metrics['latency.p50'] ?? null, p99: metrics['latency.p99'] ?? null },
     passes: overload === null && failed.length === 0,
@@ -69,7 +70,7 @@ export function isPaced({ every, count }: ClientGroup): boolean {
 }
 
 function loadOfSessions(group: ClientGroup, { metrics }: RunResult): number {
-  const completed = metrics[`clients.${group.name}.throughput.tps`] ?? 0;
+  const completed = read(metrics).amount(`clients.${group.name}.throughput.tps`);
   return isPaced(group) && completed > 0 ? group.count / toSeconds(group.every!) : completed;
 }
 

@@ -1,6 +1,7 @@
 /** The capacity search of one variant. It yields the simulations that it needs, in rounds. */
 
 import { significant } from '../../kernel/format.ts';
+import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { peakLoad } from '../../scenario/offered-load.ts';
 import type { Problem } from '../../scenario/problem.ts';
@@ -100,7 +101,7 @@ export class VariantSearch {
     const derived = await this.simulator.derive(this.peak, changes);
     if (!derived.ok) return;
     const [result] = yield [{ run: derived.run, seed: this.request.seed }];
-    this.pilotTps = result!.metrics['throughput.tps'] ?? 0;
+    this.pilotTps = read(result!.metrics).amount('throughput.tps');
   }
 
   private nextWindows(): Rounds<Judged[]> {

@@ -3,6 +3,7 @@
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { NEVER, toSeconds } from '../../kernel/time.ts';
+import { type Match, read } from '../../measure/reading.ts';
 import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -58,9 +59,10 @@ export function caveats(
 function fullDisks({ twin: { scenario }, small: { metrics } }: Parts): Warning[] {
   return [...scenario.servers.values()].flatMap(({ name, host, settings }) => {
     const { sizeBytes } = scenario.hosts.get(host)!.machine.disk;
-    const free = sizeBytes - (metrics[`servers.${name}.disk.used.max`] ?? 0);
+    const limit = sizeBytes - settings.wal_segment_size;
+    const isFull = read(metrics).exceeds(`servers.${name}.disk.used.max`, limit);
     const text = `the disk of ${name} fills during the run`;
-    return warnIf(free < settings.wal_segment_size, { code: 'disk-full', server: name }, text);
+    return warnIf(isFull, { code: 'disk-full', server: name }, text);
   });
 }
 
@@ -72,10 +74,8 @@ function errors(parts: Parts): Warning[] {
     formatRoughSeconds(
       toSeconds(Math.min(...states.map((each) => firstErrors.get(each) ?? NEVER))),
     );
-  const stopped = Object.entries(small.metrics).flatMap(([name, value]) =>
-    value ? (/^servers\.([^.]+)\.autovacuum\.refusals$/.exec(name)?.[1] ?? []) : [],
-  );
-  const wraparound = (server: string): Warning => ({
+  const stopped = read(small.metrics).ranked('servers.<server>.autovacuum.refusals');
+  const wraparound = ({ subject: server }: Match): Warning => ({
     code: 'wraparound',
     server,
     text:
@@ -101,9 +101,7 @@ function errors(parts: Parts): Warning[] {
 
 function growth({ small: { metrics } }: Parts): Warning[] {
   const total = (suffix: string) =>
-    Object.keys(metrics)
-      .filter((name) => name.includes('.tables.') && name.endsWith(`.bytes.${suffix}`))
-      .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
+    read(metrics).total(`servers.<server>.tables.<table>.bytes.${suffix}`);
   const grown = total('end') / total('min') - 1;
   const amount = grown < 10 ? `by ${formatPercent(grown)}` : 'more than tenfold';
   return warnIf(
@@ -119,10 +117,9 @@ function growth({ small: { metrics } }: Parts): Warning[] {
  * this for insert-only tables, unless they are so small that single pages decide.
  */
 function earlyFreezing({ twin, small: { metrics } }: Parts): Warning[] {
-  const tables = Object.keys(metrics).flatMap((name) => {
-    const [, prefix, table] = /^(servers\.[^.]+\.tables\.(.+))\.vacuums$/.exec(name) ?? [];
-    if (table === undefined || !metrics[name]) return [];
-    const of = (figure: string) => metrics[`${prefix}.${figure}`] ?? 0;
+  const vacuumed = read(metrics).ranked('servers.<server>.tables.<table>.vacuums');
+  const tables = vacuumed.flatMap(({ parts: [server, table] }) => {
+    const of = (name: string) => read(metrics, `servers.${server}.tables.${table}`).value(name)!;
     const grows = of('live_tuples.max') > 2 * of('live_tuples.min');
     const largest = of('heap_bytes.max');
     const limit = UNSKIPPED_BYTES * (of('dead_tuples.max') > 0 ? OUTGROWN : OUTGROWN_BY_INSERTS);
@@ -154,14 +151,10 @@ function unestimated(scenario: Scenario, { windows }: Parts): Warning[] {
   const isSkewed = [...transactions.values()].some(
     (each) => each.kind === 'script' && /random_zipfian/i.test(each.script),
   );
-  const has = (pattern: RegExp) =>
-    windows.some(({ result: { metrics } }) =>
-      Object.keys(metrics).some((name) => pattern.test(name) && metrics[name]),
-    );
+  const has = (pattern: string) =>
+    windows.some(({ result }) => read(result.metrics).total(pattern) > 0);
   const standbysRead = [...scenario.servers.values()].some(
-    ({ name, standbyOf }) =>
-      standbyOf !== null &&
-      windows.some(({ result }) => result.metrics[`servers.${name}.connections.active`]),
+    ({ name, standbyOf }) => standbyOf !== null && has(`servers.${name}.connections.active`),
   );
   const notes: readonly (readonly [boolean, string])[] = [
     [
@@ -169,7 +162,10 @@ function unestimated(scenario: Scenario, { windows }: Parts): Warning[] {
       'Zipfian keys are more concentrated at full scale than in the twin, so full-page images, ' +
         'checkpoint writes and bloat may be overestimated',
     ],
-    [has(/\.multixacts\.created$/), 'the age of multixacts and the vacuums it causes are left out'],
+    [
+      has('servers.<server>.multixacts.created'),
+      'the age of multixacts and the vacuums it causes are left out',
+    ],
     [standbysRead, 'recovery conflicts caused by vacuum, and the lag they add, are left out'],
     [scenario.alerts.length > 0, 'alerts are not evaluated with --fast'],
     [

@@ -2,11 +2,12 @@
 
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { SECOND } from '../../kernel/time.ts';
+import { scalingOf } from '../../measure/catalog.ts';
 import type { Origin } from '../../measure/estimation.ts';
+import { partsOf, read } from '../../measure/reading.ts';
 import type { BillItem } from '../../measure/result.ts';
 import type { SeriesPoints } from '../../measure/series/series.ts';
 import { costMetrics } from './bill.ts';
-import { type Method, methodOf } from './origins.ts';
 import type { Twin, TwinRun } from './twin.ts';
 import { fromWindows } from './window-metrics.ts';
 import type { Window } from './windows.ts';
@@ -32,10 +33,10 @@ const UNAVAILABLE: Figure<null> = { value: null, origin: 'unavailable' };
 
 /** Returns the SQLSTATEs that only the twin has: errors that come with time, as of a full disk. */
 export function lateErrors({ small: { metrics }, windows }: Parts): string[] {
-  return Object.keys(metrics)
-    .filter((name) => /^errors\.\w{5}$/.test(name) && metrics[name])
-    .filter((name) => !windows.some(({ result }) => result.metrics[name]))
-    .map((name) => name.slice('errors.'.length))
+  return read(metrics)
+    .all('errors.<sqlstate>')
+    .filter(({ name, value }) => value > 0 && !windows.some(({ result }) => result.metrics[name]))
+    .map(({ subject }) => subject)
     .filter((sqlstate) => !sqlstate.startsWith('40'));
 }
 
@@ -55,7 +56,7 @@ export function combinedMetrics(
 
 function figureOf(parts: Parts, name: string, late: readonly string[]): Figure<number | null> {
   const { twin, small, windows } = parts;
-  const method = methodOf(name);
+  const method = scalingOf(name);
   if (method === null || method === 'bill' || isOfSmallTable(parts, name)) return UNAVAILABLE;
   if (/(^|\.)(outage\.|availability\.|unfinished$)/.test(name)) {
     if (late.length > 0) return UNAVAILABLE;
@@ -78,13 +79,14 @@ function figureOf(parts: Parts, name: string, late: readonly string[]): Figure<n
 }
 
 function isOfSmallTable({ twin, small: { metrics } }: Parts, name: string): boolean {
-  const [, table, figure] =
-    /^(servers\.[^.]+\.tables\..+?)\.(\w+)(\.(mean|min|max|end|p\d+))?$/.exec(name) ?? [];
+  const stem = name.replace(/\.(mean|min|max|end|p\d+)$/, '');
+  const [server, table, figure] = partsOf(stem, 'servers.<server>.tables.<table>.<figure>') ?? [];
   if (table === undefined || figure === 'xid_age' || figure === 'partitions') return false;
-  const kept = twin.kept.get(table.replace(/^servers\.[^.]+\.tables\./, '')) ?? 0;
-  if ((metrics[`${table}.live_tuples.max`] ?? 0) < OUTGROWN * kept) return true;
+  const own = read(metrics, `servers.${server}.tables.${table}`);
+  const [rows, bytes] = [own.value('live_tuples.max'), own.value('heap_bytes.max')];
   const smallest = /bytes$|^bloat$/.test(figure!) ? SMALLEST_SIZED_BYTES : SMALLEST_TABLE_BYTES;
-  return (metrics[`${table}.heap_bytes.max`] ?? 0) < smallest;
+  if (rows === null || bytes === null) return true;
+  return rows < OUTGROWN * (twin.kept.get(table) ?? 0) || bytes < smallest;
 }
 
 /** Scales a count or a rate of transactions back, each client group by its own divisor. */
@@ -96,15 +98,17 @@ function ofTransactions({ twin, small: { metrics } }: Parts, name: string): Figu
     origin: 'twin-scaled',
   });
   if (scope === undefined) {
-    const own = [...divisors].map(([group, by]) => by * (metrics[`clients.${group}.${rest}`] ?? 0));
+    const own = [...divisors].map(
+      ([group, by]) => by * read(metrics).amount(`clients.${group}.${rest}`),
+    );
     return scaled(own.reduce((sum, each) => sum + each, 0));
   }
   const groups = [...scenario.workload.clients.values()].filter(({ name: group, run }) =>
     scope === 'clients' ? group === subject : run.some((each) => each.transaction === subject),
   );
   const [divisor = twin.factor, other] = new Set(groups.map((each) => divisors.get(each.name)!));
-  if (other !== undefined) return UNAVAILABLE;
-  const value = metrics[name] ?? 0;
+  const value = read(metrics).value(name);
+  if (other !== undefined || value === null) return UNAVAILABLE;
   return divisor === 1 ? { value, origin: 'twin' } : scaled(value * divisor);
 }
 
@@ -119,16 +123,17 @@ export function combinedSeries(parts: Parts): Map<string, Figure<SeriesPoints>> 
   const hasLateErrors = lateErrors(parts).length > 0;
   const series = new Map<string, Figure<SeriesPoints>>();
   for (const [name, { t, v }] of Object.entries(small.series)) {
-    const metric = methodOf(`${name}.mean`) && !methodOf(name) ? `${name}.mean` : name;
-    const method: Method | null = name === 'errors' && hasLateErrors ? 'amount' : methodOf(metric);
+    const metric = scalingOf(`${name}.mean`) && !scalingOf(name) ? `${name}.mean` : name;
+    // No metric has the offered load of all groups, and late errors occur only in the twin.
+    const isOfTwin = name === 'offered.tps' || (name === 'errors' && hasLateErrors);
+    const method = isOfTwin ? 'amount' : scalingOf(metric);
     if (method === 'amount' || method === 'transactions') {
       const value = { t, v: v.map((each) => each && each * twin.factor) };
       series.set(name, { value, origin: 'twin-scaled' });
     } else if (method === 'mean' || method === 'summary' || method === 'total') {
       const level = ({ result, seconds }: Window) => {
-        const value =
-          result.metrics[result.metrics[metric] === undefined ? `${name}.mean` : metric];
-        return value == null ? null : value / (method === 'total' ? seconds : 1);
+        const value = read(result.metrics).value(metric);
+        return value === null ? null : value / (method === 'total' ? seconds : 1);
       };
       const halfStep = (t[1] ?? 0) / 2;
       const value = { t, v: t.map((at) => level(windowAt(at + halfStep))) };

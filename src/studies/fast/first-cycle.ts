@@ -2,6 +2,8 @@
  * A full run writes no checkpoint until its first one is due, whereas a window starts with one in
  * progress. Where that time matters, it gets windows of its own.
  */
+
+import { read } from '../../measure/reading.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { lengthOf, type Slice } from './load-levels.ts';
 import type { TwinRun } from './twin.ts';
@@ -44,6 +46,5 @@ export function withFirstCycle(
 
 /** Returns the buffers per second that a window wrote, other than by checkpoints. */
 function writeRate({ result: { metrics }, seconds }: Window): number {
-  const names = Object.keys(metrics).filter((name) => /written_by\.(backend|bgwriter)$/.test(name));
-  return names.reduce((sum, name) => sum + (metrics[name] ?? 0), 0) / seconds;
+  return read(metrics).total('servers.<server>.buffers.written_by.{backend,bgwriter}') / seconds;
 }

@@ -2,7 +2,7 @@
 
 import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
-import { busiestDevice, busiestResource } from '../../measure/utilization/busiest.ts';
+import { busiestDevice, busiestResource, inUse } from '../../measure/utilization/busiest.ts';
 import { busyShares } from '../../measure/utilization/busy-time.ts';
 import { poolLoads } from '../../measure/utilization/pool-load.ts';
 import { toDistribution } from '../../scenario/duration-spec.ts';
@@ -100,10 +100,9 @@ export function checkWindow(
   const busiest = busiestResource(metrics);
   const full = [
     busiestDevice(metrics),
-    ...poolLoads(metrics).map(({ name, cpu, utilization }) => ({
-      resource: name,
-      utilization: Math.max(cpu, utilization),
-    })),
+    ...poolLoads(metrics).map(({ name, cpu, utilization }) =>
+      inUse(name, Math.max(cpu, utilization ?? cpu)),
+    ),
     busiest?.clients ? busiest : null,
   ].find((each) => each && each.utilization >= SATURATED);
   if (!full) return;

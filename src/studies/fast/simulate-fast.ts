@@ -5,7 +5,9 @@
 
 import { formatRoughSeconds } from '../../kernel/format.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import { scalingOf } from '../../measure/catalog.ts';
 import type { EstimationWindow } from '../../measure/estimation.ts';
+import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
 import { busiestResource } from '../../measure/utilization/busiest.ts';
 import { codedWarnings, warningFields } from '../../measure/warnings.ts';
@@ -23,7 +25,6 @@ import { chooseFactor } from './factor.ts';
 import { withFirstCycle } from './first-cycle.ts';
 import { loadLevels, slicesOf, totalRate } from './load-levels.ts';
 import { checkScenario, checkWindow, NotScalable } from './obstacles.ts';
-import { methodOf } from './origins.ts';
 import { checkSameWork } from './same-work.ts';
 import { mapValues } from './scenario-copies.ts';
 import { buildTwin, runTwin } from './twin.ts';
@@ -146,7 +147,7 @@ function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunRe
   const invariants = invariantsOf(windows);
   const { confidence } = windows[0]!.result;
   const checks = checked(run, metrics, invariants, (name) => {
-    return (origins[name] ?? (methodOf(name) ? 'windows' : 'unavailable')) !== 'unavailable';
+    return (origins[name] ?? (scalingOf(name) ? 'windows' : 'unavailable')) !== 'unavailable';
   });
   return {
     variant: run.variant,
@@ -220,7 +221,7 @@ function described(window: Window, measured: Nanoseconds): EstimationWindow {
     weight: standsFor / toSeconds(measured),
     withoutCredits,
     ...(withoutCheckpoint && { withoutCheckpoint }),
-    tps: result.metrics['throughput.tps'] ?? 0,
+    tps: read(result.metrics).amount('throughput.tps'),
     latencyP99: result.metrics['latency.p99'] ?? null,
     busiest: busiestResource(result.metrics),
   };

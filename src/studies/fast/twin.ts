@@ -1,6 +1,7 @@
 /** Builds and runs the scaled-down twin. */
 import { type Nanoseconds, NEVER, toSeconds } from '../../kernel/time.ts';
 import { ALL_STATES, observeErrors } from '../../measure/metrics/clients/errors.ts';
+import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { World } from '../../run/build/world.ts';
@@ -89,7 +90,7 @@ function ratePerLevel(group: ClientGroup, windows: readonly Window[]): number {
   if (group.every !== null) return 1 / toSeconds(group.every);
   let [transactions, sessions] = [0, 0];
   for (const { level, result, standsFor } of windows) {
-    transactions += standsFor * (result.metrics[`clients.${group.name}.throughput.tps`] ?? 0);
+    transactions += standsFor * read(result.metrics).amount(`clients.${group.name}.throughput.tps`);
     sessions += standsFor * Math.round(levelAt(scheduleOf(group), level.at));
   }
   return sessions > 0 ? transactions / sessions : 0;
@@ -171,6 +172,5 @@ function writeRate({ sim, cluster }: World): number {
 }
 
 function walRecords({ metrics }: RunResult): number {
-  const names = Object.keys(metrics).filter((name) => /^servers\.[^.]+\.wal\.records$/.test(name));
-  return names.reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
+  return read(metrics).total('servers.<server>.wal.records');
 }

@@ -1,6 +1,8 @@
 /** Combines the metrics of the full-scale windows into those of the whole run. */
+
+import type { Scaling } from '../../measure/family.ts';
+import { read } from '../../measure/reading.ts';
 import { mixtureQuantile, QUANTILES } from './mixture.ts';
-import type { Method } from './origins.ts';
 import type { Window } from './windows.ts';
 
 /** A count or a wait event that a window does not report is 0 in it. */
@@ -29,7 +31,7 @@ export function weightedMean(
 }
 
 /** Returns the combined value of a metric; null if no window has observations. */
-export function fromWindows(windows: readonly Window[], name: string, how: Method): number | null {
+export function fromWindows(windows: readonly Window[], name: string, how: Scaling): number | null {
   const values = windows.flatMap((window) => valueIn(window, name) ?? []);
   if (values.length === 0) return null;
   if (how === 'highest') return Math.max(...values);
@@ -47,7 +49,7 @@ export function fromWindows(windows: readonly Window[], name: string, how: Metho
 function summary(windows: readonly Window[], name: string): number | null {
   const dot = name.lastIndexOf('.');
   const [base, suffix] = [name.slice(0, dot), name.slice(dot + 1)];
-  const observed = windows.filter(({ result }) => (result.metrics[name] ?? null) !== null);
+  const observed = windows.filter(({ result }) => read(result.metrics).value(name) !== null);
   if (observed.length === 0) return null;
   const weightOf = (window: Window) =>
     `${base}.count` in window.result.metrics

@@ -1,4 +1,6 @@
 /** Judges the result of one configuration on the ladder. */
+
+import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { rejectionsIn } from '../size/rejections.ts';
@@ -35,8 +37,9 @@ const UNMEASURED_MISS = 1e6;
 /** Summarizes a result. `today` is null for the unchanged scenario. */
 export function outcomeOf(run: Run, result: RunResult, today: StepOutcome | null): StepOutcome {
   const { metrics, slo = [] } = result;
-  const errors = metrics['errors'] ?? 0;
-  const errorShare = errors / Math.max(1, errors + (metrics['latency.count'] ?? 0));
+  const all = read(metrics);
+  const errors = all.amount('errors');
+  const errorShare = errors / Math.max(1, errors + all.amount('latency.count'));
   const hasNewErrors = today !== null && errorShare > today.errorShare + ERROR_TOLERANCE;
   const objection = hasNewErrors ? 'more transactions fail than today' : objectionTo(run, result);
   return {
@@ -44,20 +47,19 @@ export function outcomeOf(run: Run, result: RunResult, today: StepOutcome | null
     slo,
     objection,
     bottleneck: bottleneck(run, result),
-    throughput: metrics['throughput.tps'] ?? 0,
+    throughput: all.amount('throughput.tps'),
     errorShare,
-    monthlyCost: metrics['cost.monthly'] ?? null,
+    monthlyCost: all.value('cost.monthly'),
     servers: run.scenario.servers.size,
-    staleShare: metrics['reads.stale_fraction'] ?? null,
-    cacheHitRatio: metrics['cache.hit_ratio'] ?? null,
+    staleShare: all.value('reads.stale_fraction'),
+    cacheHitRatio: all.value('cache.hit_ratio'),
   };
 }
 
 function objectionTo(run: Run, result: RunResult): string | null {
-  const { metrics } = result;
-  if (Object.entries(metrics).some(([name, value]) => name.includes('.broken.') && value))
-    return BROKEN_SESSIONS;
-  if (rejectionsIn(result) > REJECTION_TOLERANCE * (metrics['latency.count'] ?? 0))
+  const all = read(result.metrics);
+  if (all.total('<section>.<pool>.broken.<state>') > 0) return BROKEN_SESSIONS;
+  if (rejectionsIn(result) > REJECTION_TOLERANCE * all.amount('latency.count'))
     return 'transactions fail for lack of connections or other resources';
   // Other errors are compared with today's instead, since a workload may include some.
   return unsustained(run, result);

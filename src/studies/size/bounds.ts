@@ -1,6 +1,7 @@
 /** Rules out candidates without simulating them, by the utilization law and by capacity. */
 import { SMT_GAIN, smtSlowdown } from '../../hardware/cores/pace.ts';
 import { formatBytes, formatPercentDown } from '../../kernel/format.ts';
+import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { evaluate, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -55,11 +56,11 @@ function leastShare(pilot: Pilot, run: Run, server: string): number {
 
 /** Returns a lower bound for the CPU utilization of `server` in `run` at the pilot's throughput. */
 export function leastCpu(pilot: Pilot, run: Run, server: string): number {
-  const of = (name: string) => pilot.result.metrics[`servers.${server}.cpu.${name}`] ?? 0;
+  const cpu = read(pilot.result.metrics, `servers.${server}.cpu`);
   const [from, to] = [machineOf(pilot.run, server), machineOf(run, server)];
-  const work = (of('utilization') - of('switching')) * from.cores * from.speed;
+  const work = (cpu.amount('utilization') - cpu.amount('switching')) * from.cores * from.speed;
   // Two busy threads of one core each run slower, which the pilot counts as more CPU time.
-  const shared = from.threadsPerCore === 2 ? 1 + of('utilization') : 1;
+  const shared = from.threadsPerCore === 2 ? 1 + cpu.amount('utilization') : 1;
   const alone = (leastShare(pilot, run, server) * work) / shared / (to.cores * to.speed);
   if (to.threadsPerCore === 1) return alone;
   const busy = Math.min(1, alone) * to.cores;
@@ -89,7 +90,7 @@ export function overloadBound(plan: Plan, pilot: Pilot, { choice, run }: Candida
 function leastDisk(pilot: Pilot, run: Run, server: string): number {
   const { scenario } = pilot.run;
   const { throughputBytesPerSecond: most } = machineOf(run, server).volume;
-  const bytes = pilot.result.metrics[`servers.${server}.wal.bytes`] ?? 0;
+  const bytes = read(pilot.result.metrics).amount(`servers.${server}.wal.bytes`);
   const perSecond = (1e9 * bytes) / (scenario.duration - scenario.warmup);
   return most ? (leastShare(pilot, run, server) * perSecond) / most : 0;
 }

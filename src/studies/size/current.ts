@@ -1,10 +1,11 @@
 /** Describes the scenario as written, in the terms of the search space. */
 
 import { managerOf } from '../../components/managers/catalog.ts';
+import { type Metrics, read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { dailyGrowth, tablePrefixes } from './growth.ts';
+import { dailyGrowth, tablesOf } from './growth.ts';
 import type { CommitLevel, StorageKind } from './result.ts';
 import { entriesAt } from './values.ts';
 
@@ -41,8 +42,8 @@ export function currentOf(run: Run, window: Run, { metrics }: RunResult): Curren
   const isRds = manager === 'rds' || (manager === null && machine.instance?.provider === 'rds');
   const kind = primary.storage.kind as StorageKind;
   const doing = (what: string) =>
-    [...scenario.workload.transactions.keys()].filter(
-      (name) => (metrics[`transactions.${name}.throughput.${what}`] ?? 0) > 0,
+    [...scenario.workload.transactions.keys()].filter((name) =>
+      read(metrics).exceeds(`transactions.${name}.throughput.${what}`),
     );
   return {
     run,
@@ -76,12 +77,9 @@ function poolSizeOf({ scenario, values }: Run): number | null {
 }
 
 /** The disk of a server on separated storage is empty, so its tables are summed instead. */
-function dataBytesOf(metrics: RunResult['metrics'], server: string): number {
-  const of = (name: string) => metrics[`servers.${server}.${name}`] ?? 0;
-  const tables = tablePrefixes(metrics, server).reduce(
-    (sum, prefix) => sum + (metrics[`${prefix}bytes.max`] ?? 0),
-    0,
-  );
-  const onDisk = of('disk.used.max') - of('wal.size.max');
-  return onDisk > tables / 4 ? onDisk : tables;
+function dataBytesOf(metrics: Metrics, server: string): number {
+  const own = read(metrics, `servers.${server}`);
+  const tables = tablesOf(metrics, server).reduce((sum, each) => sum + each.value('bytes.max')!, 0);
+  const [used, wal] = [own.value('disk.used.max'), own.value('wal.size.max')];
+  return used !== null && wal !== null && used - wal > tables / 4 ? used - wal : tables;
 }

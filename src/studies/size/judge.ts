@@ -1,6 +1,7 @@
 /** Evaluates the requirements in each kind of run. */
 
 import { formatPercent } from '../../kernel/format.ts';
+import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, evaluate, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -16,11 +17,9 @@ function sloWhere(plan: Plan, result: RunResult, keep: (check: Comparison) => bo
 
 /** A disk's figure includes the write-back that the run ended too early to see. */
 function highest(result: RunResult, resource: 'cpu' | 'disk'): number {
-  const shares = Object.entries(result.metrics).map(([name, value]) => {
-    const [, server, kind] = /^servers\.(.+)\.(cpu|disk)\.utilization$/.exec(name) ?? [];
-    if (kind !== resource) return 0;
-    return kind === 'disk' ? diskDemand(result, server!) : (value ?? 0);
-  });
+  const shares = read(result.metrics)
+    .all(`servers.<server>.${resource}.utilization`)
+    .map(({ subject, value }) => (resource === 'disk' ? diskDemand(result, subject) : value));
   return Math.max(0, ...shares);
 }
 
@@ -87,7 +86,7 @@ export function isScreeningFinal(plan: Plan): boolean {
 function unfinishedOutages({ screening }: Plan, { metrics }: RunResult): string[] {
   const limited = screening.scenario.slo.flatMap((check) => metricsOf(check));
   const names = new Set(limited.map(({ name }) => `${name}.ongoing`));
-  return [...names].filter((name) => (metrics[name] ?? 0) > 0);
+  return [...names].filter((name) => read(metrics).exceeds(name));
 }
 
 /** Evaluates `slo` and the invariants. Loss and downtime count only if the run has faults. */
@@ -95,12 +94,9 @@ export function confirmationResults(plan: Plan, result: RunResult): ComparisonRe
   const violated = (text: string, reason: string): ComparisonResult => {
     return { text, left: null, right: null, holds: false, reason };
   };
-  const crashes = Object.keys(result.metrics).filter(
-    (name) =>
-      !plan.hasFaults &&
-      /^servers\.[^.]+\.(oom_kills|panics)$/.test(name) &&
-      (result.metrics[name] ?? 0) > 0,
-  );
+  const crashes = plan.hasFaults
+    ? []
+    : read(result.metrics).ranked('servers.<server>.{oom_kills,panics}');
   return [
     ...sloWhere(plan, result, (check) =>
       plan.hasFaults ? !isAssumed(plan, check) : !isAboutFailure(check),
@@ -111,7 +107,7 @@ export function confirmationResults(plan: Plan, result: RunResult): ComparisonRe
     ...(plan.hasFaults ? unfinishedOutages(plan, result) : []).map((name) =>
       violated(`${name} == 0`, 'the outage had not ended when the run did'),
     ),
-    ...crashes.map((name) => violated(`${name} == 0`, `observed ${result.metrics[name]}`)),
+    ...crashes.map(({ name, value }) => violated(`${name} == 0`, `observed ${value}`)),
   ];
 }
 

@@ -1,6 +1,7 @@
 /** Collects the requirements of a search, and sorts them by the run that can judge them. */
 
 import { significant } from '../../kernel/format.ts';
+import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -45,8 +46,11 @@ export function statedRequirements({ slo }: Scenario, current: RunResult): Requi
   });
   if (slo.some((check) => !isAboutFailure(check) && !mentions(check, /^cost\./))) return stated;
   // Queueing for a session is left out, so that an overloaded scenario sets no lax limit.
-  const twice = 2000 * (current.metrics['latency.service.p99'] ?? 0);
-  const limit = Math.max(DEFAULT_P99_MS, significant(twice, 2));
+  const p99 = read(current.metrics).value('latency.service.p99');
+  const limit = Math.max(
+    DEFAULT_P99_MS,
+    p99 === null ? DEFAULT_P99_MS : significant(2000 * p99, 2),
+  );
   return [
     { text: `latency.p99 < ${limit}ms`, origin: 'default', isAboutFailure: false },
     ...stated,
@@ -68,10 +72,10 @@ export function impliedChecks(
   window: Scenario,
   current: RunResult,
 ): string[] {
-  const { metrics } = current;
+  const all = read(current.metrics);
   const seconds = (window.duration - window.warmup) / 1e9;
-  const tps = metrics['throughput.tps'] ?? 0;
-  const errorRate = Math.max(0, (metrics['errors'] ?? 0) - rejectionsIn(current)) / seconds;
+  const tps = all.amount('throughput.tps');
+  const errorRate = Math.max(0, all.amount('errors') - rejectionsIn(current)) / seconds;
   const errorShare = errorRate / Math.max(tps + errorRate, 1e-9);
   const offered = isOpenLoop(window) ? offeredLoad(window, seconds) : 0;
   // More errors than this are a sign of overload, not part of the workload.

@@ -2,6 +2,8 @@
  * Finds the cheapest candidate that meets the requirements: a best-first search in order of cost.
  * Every run has the same seed, and batches have fixed sizes, whatever the number of workers.
  */
+
+import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Derived } from '../simulator.ts';
@@ -257,7 +259,8 @@ export class Search {
     if (!screened) return fixed!;
     const { best } = this;
     const usage = USAGE.map((category) => {
-      const of = (result?: RunResult) => result?.metrics[`cost.${category}`] ?? 0;
+      // A charge that is unknown adds nothing to a lower bound.
+      const of = (result?: RunResult) => read(result?.metrics ?? {}).total(`cost.${category}`);
       const before = of(best?.screened);
       const unknown =
         best && category.endsWith('traffic') ? 1 - imageShare(this.plan, screened) : 1;

@@ -105,7 +105,7 @@ function trafficWarning(plan: Plan, run: Run, result: RunResult): Warning[] {
   return warnIf(
     overstatesTraffic(plan, run, result),
     { code: 'inexact-cost' },
-    `traffic is ${formatPercent(trafficShare(result))} of the bill and may be overstated: the ` +
+    `traffic is ${formatPercent(trafficShare(result)!)} of the bill and may be overstated: the ` +
       `run is shorter than checkpoint_timeout, and ${formatPercent(imageShare(plan, result))} of ` +
       'its WAL is full-page images, which become rarer later in a checkpoint cycle; run ' +
       'the written scenario for longer to see its bill',

@@ -9,6 +9,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'failover.count',
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc:
       'Unplanned changes of primary. A server that releases the leader key before it is ' +
       'promoted, for example because fencing failed, is not counted.',
@@ -17,12 +18,14 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'switchover.count',
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc: 'Planned changes of primary, requested by an operator.',
   },
   {
     name: 'promotions.count',
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc: 'Promotions, each of which starts a new timeline.',
   },
   {

@@ -9,6 +9,7 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
     name: `${prefix}outage.{read,write}`,
     kind: 'number' as const,
     unit: 'seconds' as const,
+    scaling: 'highest' as const,
     doc:
       'Downtime: the longest interval with pending requests and no success. It starts at a ' +
       'success, or at the first request after it, and ends at the next success or the end of ' +
@@ -18,6 +19,7 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
     name: `${prefix}outage.{read,write}.ongoing`,
     kind: 'number' as const,
     unit: 'seconds' as const,
+    scaling: 'highest' as const,
     doc:
       'How long clients had been trying without a success when the run ended. 0 if that is ' +
       'less than a second, or less than three times the median service time of their slowest ' +
@@ -27,6 +29,7 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
     name: `${prefix}unfinished`,
     kind: 'number' as const,
     unit: 'count' as const,
+    scaling: 'highest' as const,
     doc:
       'Transactions that were running or waiting for a session when the run ended. The ' +
       'latency metrics leave them out.',
@@ -35,6 +38,7 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
     name: `${prefix}availability.{read,write}`,
     kind: 'number' as const,
     unit: 'fraction' as const,
+    scaling: 'mean' as const,
     doc:
       'Acknowledged transactions per attempt. A transaction still running at the end counts ' +
       'as an attempt if it has already taken longer than every acknowledged one.',

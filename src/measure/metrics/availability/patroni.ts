@@ -14,12 +14,14 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'fencing.resets',
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc: 'Hosts reset by a watchdog or by STONITH.',
   },
   {
     name: 'fencing.detached',
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc: 'Volumes detached from the host of a former primary.',
   },
 ];

@@ -8,6 +8,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'split_brain.duration',
     kind: 'number',
     unit: 'seconds',
+    scaling: 'same',
     doc:
       'Time during which two or more servers of one cluster were running as primary and not ' +
       'paused, whether or not clients could reach them.',
@@ -16,6 +17,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'split_brain.commits',
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc: 'Commits acknowledged by any primary during a split brain.',
   },
 ];

@@ -37,6 +37,7 @@ export const applicationPoolFamily: MetricFamily = {
       name: 'clients.<clients>.pool.wait',
       kind: 'distribution',
       unit: 'seconds',
+      scaling: 'summary',
       doc:
         'Time from a transaction’s arrival until the application’s pool lends it a connection ' +
         'or fails, including testing and opening the connection.',
@@ -45,6 +46,7 @@ export const applicationPoolFamily: MetricFamily = {
       name: 'clients.<clients>.pool.timeouts',
       kind: 'number',
       unit: 'count',
+      scaling: 'total',
       doc: 'Transactions that timed out waiting for the application’s pool.',
     },
   ],

@@ -7,18 +7,21 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'clients.<clients>.offered.tps',
     kind: 'number',
     unit: '1/s',
+    scaling: 'transactions',
     doc: 'Transactions that arrived per second, whatever became of them. Null in a closed loop.',
   },
   {
     name: 'clients.<clients>.queue.fraction',
     kind: 'number',
     unit: 'fraction',
+    scaling: 'ratio',
     doc: 'The share of arrivals that found no free session. Null in a closed loop.',
   },
   {
     name: 'clients.<clients>.queue.longest_wait',
     kind: 'number',
     unit: 'seconds',
+    scaling: 'highest',
     doc: 'The longest time that an arrival waited before a session took it. Null in a closed loop.',
   },
 ];

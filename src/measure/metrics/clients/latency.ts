@@ -17,6 +17,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'throughput.{tps,read,write}',
     kind: 'number',
     unit: '1/s',
+    scaling: 'transactions',
     doc: 'Acknowledged transactions per second: total, read-only and writing.',
   },
   {
@@ -24,6 +25,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'distribution',
     looseSuffix: 'any',
     unit: 'seconds',
+    scaling: 'summary',
     doc: 'Time from a transaction’s arrival (its start, in a closed loop) to its last reply.',
   },
   {
@@ -31,6 +33,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'distribution',
     looseSuffix: 'any',
     unit: 'seconds',
+    scaling: 'summary',
     doc: 'Latency of read-only or of writing transactions, from arrival to the last reply.',
   },
   {
@@ -38,6 +41,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'distribution',
     looseSuffix: 'any',
     unit: 'seconds',
+    scaling: 'summary',
     doc:
       'Service time: from when a session starts the transaction to its last reply, without ' +
       'queueing.',
@@ -48,6 +52,7 @@ const SESSIONS: MetricDefinition = {
   name: 'clients.<clients>.sessions',
   kind: 'number',
   unit: 'count',
+  scaling: 'highest',
   doc: 'The number of sessions in a client group, which limits its concurrent transactions.',
 };
 

@@ -12,18 +12,21 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'reads.total',
     kind: 'number',
     unit: 'count',
+    scaling: 'total',
     doc: 'Reads of the row that the same session wrote last, for clients that reread their writes.',
   },
   {
     name: 'reads.stale',
     kind: 'number',
     unit: 'count',
+    scaling: 'total',
     doc: 'Rereads that did not see the session’s acknowledged write.',
   },
   {
     name: 'reads.stale_fraction',
     kind: 'number',
     unit: 'fraction',
+    scaling: 'ratio',
     doc: 'Stale reads as a share of rereads.',
   },
   {
@@ -31,6 +34,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'distribution',
     looseSuffix: 'any',
     unit: 'seconds',
+    scaling: 'summary',
     doc:
       'Staleness of a stale read: the age of the oldest commit missing on the server that ' +
       'was read.',

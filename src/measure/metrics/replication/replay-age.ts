@@ -17,6 +17,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: NAME,
     kind: 'gauge',
     unit: 'seconds',
+    scaling: 'summary',
     doc:
       'The value of now() - pg_last_xact_replay_timestamp(): the age of the last replayed ' +
       'commit. It grows while the primary is idle, even with no lag. 0 before the first ' +
@@ -26,6 +27,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: DELAY,
     kind: 'distribution',
     unit: 'seconds',
+    scaling: 'summary',
     doc:
       'Time from a commit record on the primary until the transaction is visible on this ' +
       'standby; one sample per replayed transaction.',

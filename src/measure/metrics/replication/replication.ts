@@ -27,6 +27,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'gauge',
     looseSuffix: 'any',
     unit: 'seconds',
+    scaling: 'summary',
     doc:
       'Age of the oldest WAL flushed on the primary that this standby has not yet been sent, ' +
       'written, flushed or replayed; 0 if it has caught up or is primary.',
@@ -36,6 +37,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'gauge',
     looseSuffix: 'any',
     unit: 'bytes',
+    scaling: 'summary',
     doc:
       'Bytes of WAL flushed on the primary that this standby has not yet been sent, ' +
       'written, flushed or replayed.',
@@ -44,6 +46,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `${PREFIX}reported.{write,flush,replay}_lag`,
     kind: 'distribution',
     unit: 'seconds',
+    scaling: 'summary',
     doc:
       'The write_lag, flush_lag and replay_lag columns of pg_stat_replication on the upstream ' +
       'server; one sample per standby reply that updates them.',
@@ -52,6 +55,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `${PREFIX}senders`,
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc: 'Number of walsenders (rows in pg_stat_replication) at the end of the run.',
   },
 ];

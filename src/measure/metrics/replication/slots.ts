@@ -18,12 +18,14 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `${PREFIX}active`,
     kind: 'number',
     unit: 'fraction',
+    scaling: 'same',
     doc: 'Share of time the slot was active.',
   },
   {
     name: `${PREFIX}wal_status.{reserved,extended,unreserved,lost}`,
     kind: 'number',
     unit: 'fraction',
+    scaling: 'same',
     doc: 'Share of time the slot had this wal_status in pg_replication_slots.',
   },
   {
@@ -44,6 +46,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `${PREFIX}invalidated`,
     kind: 'number',
     unit: 'count',
+    scaling: 'same',
     doc: 'Times a checkpoint invalidated the slot.',
   },
 ];

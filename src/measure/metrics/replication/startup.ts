@@ -40,6 +40,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
       name: `${PREFIX}waits.${event}`,
       kind: 'number',
       unit: 'fraction',
+      scaling: 'mean',
       doc: `Share of the startup process’s time in this state. ${MEANINGS[event]}`,
     }),
   ),
@@ -47,6 +48,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `${PREFIX}core_delay`,
     kind: 'number',
     unit: 'fraction',
+    scaling: 'mean',
     doc:
       'Share of the startup process’s time spent runnable but waiting for a core or refilling ' +
       'CPU caches; part of waits.CPU.',

@@ -7,6 +7,7 @@ import {
   type Meter,
   type MetricDefinition,
   type MetricSheet,
+  type Scaling,
 } from '../../family.ts';
 import { Histogram } from '../../latency/histogram.ts';
 import { type Clock, Gauge } from '../../series/gauge.ts';
@@ -23,10 +24,21 @@ export interface ObservedPooler {
 
 function definitions(prefix: string): MetricDefinition[] {
   const gauge = (name: string, doc: string): MetricDefinition => {
-    return { name: prefix + name, kind: 'gauge', unit: 'count', looseSuffix: 'any', doc };
+    return {
+      name: prefix + name,
+      kind: 'gauge',
+      unit: 'count',
+      scaling: 'summary',
+      looseSuffix: 'any',
+      doc,
+    };
   };
-  const number = (name: string, doc: string, unit: 'count' | 'fraction' = 'count') =>
-    ({ name: prefix + name, kind: 'number', unit, doc }) as const;
+  const number = (
+    name: string,
+    scaling: Scaling | null,
+    doc: string,
+    unit: 'count' | 'fraction' = 'count',
+  ) => ({ name: prefix + name, kind: 'number', unit, scaling, doc }) as const;
   return [
     gauge('active', 'Connected clients that do not wait for a server (cl_active).'),
     gauge('waiting', 'Clients that wait for a server connection (cl_waiting).'),
@@ -37,32 +49,53 @@ function definitions(prefix: string): MetricDefinition[] {
       name: `${prefix}wait`,
       kind: 'distribution',
       unit: 'seconds',
+      scaling: 'summary',
       looseSuffix: 'any',
       doc: 'The wait for a server connection, for each assignment of one, also an immediate one.',
     },
     number(
       'utilization',
+      'mean',
       'Mean busy server connections as a share of the pools’ sizes. The reserve pool can raise ' +
         'it above 1; without a size limit it has no value.',
       'fraction',
     ),
     number(
       'cpu.utilization',
+      'mean',
       'The share of one core that the busiest process, or each of its worker threads, used.',
       'fraction',
     ),
-    number('errors', 'Clients that the pooler disconnected with an error, for any reason.'),
-    number('refused', 'Logins that were rejected because of the limit on client connections.'),
-    number('timeouts', 'Clients that were disconnected by one of the pooler’s timeouts.'),
-    number('{logins,failed_logins}', 'Server connections that were opened, or failed to open.'),
-    number('prepared.reprepared', 'Statements that were prepared again on another connection.'),
+    number(
+      'errors',
+      'total',
+      'Clients that the pooler disconnected with an error, for any reason.',
+    ),
+    number(
+      'refused',
+      'total',
+      'Logins that were rejected because of the limit on client connections.',
+    ),
+    number('timeouts', 'total', 'Clients that were disconnected by one of the pooler’s timeouts.'),
+    number(
+      '{logins,failed_logins}',
+      null,
+      'Server connections that were opened, or failed to open.',
+    ),
+    number(
+      'prepared.reprepared',
+      null,
+      'Statements that were prepared again on another connection.',
+    ),
     number(
       'broken.{temp_tables,advisory_locks,set,listen,cursors}',
+      'total',
       'Server assignments in which the connection lacked the client’s session state of this ' +
         'kind, or carried another client’s. `cursors` are those declared WITH HOLD.',
     ),
     number(
       'broken.prepared',
+      'total',
       'Statements that failed because a prepared statement was missing (26000) or already ' +
         'existed (42P05) on the server connection.',
     ),

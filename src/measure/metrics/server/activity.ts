@@ -50,6 +50,7 @@ export const activityFamily: MetricFamily = {
       kind: 'number',
       looseSuffix: 'optional',
       unit: 'count',
+      scaling: 'mean',
       doc:
         'Time-averaged number of client backends in this pg_stat_activity state. A backend ' +
         'that is starting, or waiting for a lock, a buffer or I/O, counts as active.',

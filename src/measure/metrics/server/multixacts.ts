@@ -4,25 +4,47 @@ import {
   type MetricDefinition,
   type MetricFamily,
   type MetricSheet,
+  type Scaling,
 } from '../../family.ts';
 import type { Observed, ObservedServer } from '../../observed.ts';
 import { Gauge } from '../../series/gauge.ts';
 
-function metric(name: string, kind: MetricDefinition['kind'], doc: string): MetricDefinition {
-  return { name: `servers.<server>.multixacts.${name}`, kind, unit: 'count', doc };
+function metric(
+  name: string,
+  scaling: Scaling | null,
+  kind: MetricDefinition['kind'],
+  doc: string,
+): MetricDefinition {
+  return { name: `servers.<server>.multixacts.${name}`, kind, unit: 'count', scaling, doc };
 }
 
 const DEFINITIONS: readonly MetricDefinition[] = [
   loose(
-    metric('age', 'gauge', 'Multixact IDs in use in the server’s cluster: mxid_age(datminmxid).'),
+    metric(
+      'age',
+      null,
+      'gauge',
+      'Multixact IDs in use in the server’s cluster: mxid_age(datminmxid).',
+    ),
   ),
   loose(
-    metric('members', 'gauge', 'Multixact members in use in the cluster, of about 4.29 billion.'),
+    metric(
+      'members',
+      null,
+      'gauge',
+      'Multixact members in use in the cluster, of about 4.29 billion.',
+    ),
   ),
-  metric('created', 'number', 'Multixacts created in the cluster, for rows with several lockers.'),
-  metric('members_created', 'number', 'Members of the multixacts created in the cluster.'),
+  metric(
+    'created',
+    'total',
+    'number',
+    'Multixacts created in the cluster, for rows with several lockers.',
+  ),
+  metric('members_created', 'total', 'number', 'Members of the multixacts created in the cluster.'),
   metric(
     'refusals',
+    null,
     'number',
     'Statements rejected because multixact IDs or members had run out (SQLSTATE 54000).',
   ),

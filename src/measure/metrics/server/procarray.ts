@@ -13,12 +13,14 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'servers.<server>.procarray.wait',
     kind: 'number',
     unit: 'fraction',
+    scaling: 'mean',
     doc: 'Share of backend time spent waiting for ProcArrayLock or for group XID clearing.',
   },
   {
     name: 'servers.<server>.procarray.snapshot_time',
     kind: 'number',
     unit: 'seconds',
+    scaling: 'ratio',
     doc: 'Mean CPU time to take a snapshot. It grows with the number of connections.',
   },
   {
@@ -44,6 +46,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'servers.<server>.memory',
     kind: 'gauge',
     unit: 'bytes',
+    scaling: 'summary',
     doc: 'Host memory used by the server: shared memory plus all backends.',
   },
 ];

@@ -1,56 +1,71 @@
 import type { DiskUsage } from '../../../hardware/disk.ts';
 import { PAGE_BYTES } from '../../../hardware/sizes.ts';
 import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
-import { loose, type MetricDefinition, type MetricFamily, type MetricSheet } from '../../family.ts';
+import {
+  loose,
+  type MetricDefinition,
+  type MetricFamily,
+  type MetricSheet,
+  type Scaling,
+} from '../../family.ts';
 import { Histogram } from '../../latency/histogram.ts';
 import type { Observed, ObservedServer } from '../../observed.ts';
 import { Gauge } from '../../series/gauge.ts';
 
-function number(name: string, unit: MetricDefinition['unit'], doc: string): MetricDefinition {
-  return { name: `servers.<server>.${name}`, kind: 'number', unit, doc };
+function number(
+  name: string,
+  scaling: Scaling | null,
+  unit: MetricDefinition['unit'],
+  doc: string,
+): MetricDefinition {
+  return { name: `servers.<server>.${name}`, kind: 'number', unit, scaling, doc };
 }
 
 function gauge(name: string, doc: string): MetricDefinition {
-  return { name: `servers.<server>.${name}`, kind: 'gauge', unit: 'bytes', doc };
+  return { name: `servers.<server>.${name}`, kind: 'gauge', unit: 'bytes', scaling: 'amount', doc };
 }
 
 const DEFINITIONS: readonly MetricDefinition[] = [
   loose(
     number(
       'cpu.utilization',
+      'mean',
       'fraction',
       'CPU utilization of the host: busy time as a share of all core time.',
     ),
   ),
   number(
     'cpu.switching',
+    'mean',
     'fraction',
     'Share of the host’s core time spent on context switches, including cache refills.',
   ),
-  number('cpu.switches', 'count', 'Times a process had to wait for a context switch.'),
+  number('cpu.switches', 'total', 'count', 'Times a process had to wait for a context switch.'),
   loose(
     number(
       'disk.utilization',
+      'mean',
       'fraction',
       'Utilization of the host’s volume against its tightest limit (parallel requests, IOPS or ' +
         'throughput). At 1 the disk is the bottleneck.',
     ),
   ),
-  number('wal.bytes', 'bytes', 'WAL inserted, page headers included.'),
-  number('wal.records', 'count', 'WAL records inserted.'),
-  number('wal.flushes', 'count', 'WAL flushes performed by the server.'),
-  number('wal.fpi', 'count', 'Full-page images in the WAL.'),
-  number('wal.fpi_bytes', 'bytes', 'Bytes of full-page images in the WAL.'),
+  number('wal.bytes', 'amount', 'bytes', 'WAL inserted, page headers included.'),
+  number('wal.records', 'amount', 'count', 'WAL records inserted.'),
+  number('wal.flushes', 'total', 'count', 'WAL flushes performed by the server.'),
+  number('wal.fpi', 'amount', 'count', 'Full-page images in the WAL.'),
+  number('wal.fpi_bytes', 'amount', 'bytes', 'Bytes of full-page images in the WAL.'),
   number(
     'wal.buffers_full',
+    'total',
     'count',
     'WAL pages that a backend had to write out itself because the WAL buffers were full.',
   ),
   loose(gauge('wal.size', 'Size of pg_wal, including recycled segments.')),
-  number('oom_kills', 'count', 'Backends killed by the host’s OOM killer.'),
-  number('panics', 'count', 'PANIC crashes caused by running out of disk space for WAL.'),
-  number('archiver.archived', 'count', 'WAL segments archived.'),
-  number('archiver.failed', 'count', 'Failed attempts to archive a WAL segment.'),
+  number('oom_kills', 'total', 'count', 'Backends killed by the host’s OOM killer.'),
+  number('panics', 'same', 'count', 'PANIC crashes caused by running out of disk space for WAL.'),
+  number('archiver.archived', 'same', 'count', 'WAL segments archived.'),
+  number('archiver.failed', 'same', 'count', 'Failed attempts to archive a WAL segment.'),
   loose(gauge('archiver.backlog', 'Completed WAL segments waiting to be archived.')),
   loose(gauge('disk.used', 'Used space on the host’s volume: data, WAL and anything else.')),
   {
@@ -58,21 +73,24 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'distribution',
     looseSuffix: 'any',
     unit: 'bytes/s',
+    scaling: 'amount',
     doc: 'WAL flushed per second as a primary; one sample for each full second after the warm-up.',
   },
   number(
     'checkpoints.{timed,requested}',
+    'same',
     'count',
     'Checkpoints started by checkpoint_timeout (timed), or by max_wal_size or a request ' +
       '(requested). As in pg_stat_checkpointer, skipped checkpoints are included.',
   ),
-  number('checkpoints.buffers', 'count', 'Pages written by completed checkpoints.'),
+  number('checkpoints.buffers', 'amount', 'count', 'Pages written by completed checkpoints.'),
   number(
     'checkpoints.write_time',
+    null,
     'seconds',
     'Time checkpoints spent in the write phase, including sleeps.',
   ),
-  number('checkpoints.sync_time', 'seconds', 'Time checkpoints spent syncing data files.'),
+  number('checkpoints.sync_time', null, 'seconds', 'Time checkpoints spent syncing data files.'),
   {
     name: 'servers.<server>.checkpoints.duration',
     kind: 'distribution',
@@ -84,49 +102,63 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
   number(
     'locks.waits',
+    'total',
     'count',
     'Waits for heavyweight locks. Waiting for a row can count twice (tuple and transactionid).',
   ),
-  loose(number('buffers.hits', 'count', 'Page accesses served from shared buffers.')),
-  loose(number('buffers.reads', 'count', 'Pages read into shared buffers.')),
+  loose(number('buffers.hits', 'total', 'count', 'Page accesses served from shared buffers.')),
+  loose(number('buffers.reads', 'total', 'count', 'Pages read into shared buffers.')),
   number(
     'temporary.files',
+    'total',
     'count',
     'Temporary files created. Each hash join batch uses one per side.',
   ),
   number(
     'temporary.bytes',
+    'total',
     'bytes',
     'Bytes written to temporary files (pg_stat_database.temp_bytes).',
   ),
   loose(
     number(
       'buffers.hit_ratio',
+      'ratio',
       'fraction',
       'Buffer hits as a share of all page accesses; null if there were none.',
     ),
   ),
   number(
     'buffers.hit_ratio.error',
+    'highest',
     'fraction',
     'Sampling error of hit_ratio at 99 % confidence; 0 if every page is simulated.',
   ),
   number(
     'buffers.sampled_one_of',
+    'highest',
     'count',
     'The buffer cache simulates 1 page in this many and extrapolates; 1 means every page.',
   ),
   number(
-    'buffers.written_by.{checkpointer,bgwriter,backend}',
+    'buffers.written_by.checkpointer',
+    'amount',
     'count',
-    'Pages written from shared buffers to the operating system, by process type.',
+    'Pages that checkpoints wrote from shared buffers.',
   ),
-  number('locks.deadlocks', 'count', 'Deadlocks detected. Each aborts one transaction.'),
+  number(
+    'buffers.written_by.{bgwriter,backend}',
+    null,
+    'count',
+    'Other pages written from shared buffers to the operating system, by process type.',
+  ),
+  number('locks.deadlocks', 'total', 'count', 'Deadlocks detected. Each aborts one transaction.'),
   {
     name: 'servers.<server>.connections',
     kind: 'gauge',
     looseSuffix: 'optional',
     unit: 'count',
+    scaling: 'summary',
     doc: 'Number of client backends, each counted from fork to exit.',
   },
 ];

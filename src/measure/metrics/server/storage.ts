@@ -141,6 +141,7 @@ export const storageFamily = componentFamily<StorageState>(
         name: 'storage.read_latency',
         kind: 'distribution',
         unit: 'seconds',
+        scaling: 'summary',
         doc:
           'The cache-miss latency: the time of a read of table or index pages from the disk or ' +
           "the storage nodes, after a miss in all of the server's caches.",
@@ -149,6 +150,7 @@ export const storageFamily = componentFamily<StorageState>(
         name: 'storage.flush_latency',
         kind: 'distribution',
         unit: 'seconds',
+        scaling: 'summary',
         doc:
           'The time from the insertion of a commit record until it is durable on the disk, its ' +
           'mirror or a quorum of storage nodes. A wait for synchronous standbys comes on top.',
@@ -157,6 +159,7 @@ export const storageFamily = componentFamily<StorageState>(
         name: 'storage.bytes_per_commit',
         kind: 'number',
         unit: 'bytes',
+        scaling: 'ratio',
         doc:
           "The WAL and pages that leave the primary's host, per writing transaction: to a " +
           'network volume, its mirror, physical standbys and storage nodes. Each copy counts. ' +
@@ -166,6 +169,7 @@ export const storageFamily = componentFamily<StorageState>(
         name: 'storage.round_trips_per_commit',
         kind: 'number',
         unit: 'count',
+        scaling: 'ratio',
         doc:
           'The requests that carry `storage.bytes_per_commit`. They may run in parallel or in ' +
           'the background, and group commit makes the number smaller.',
@@ -174,12 +178,14 @@ export const storageFamily = componentFamily<StorageState>(
         name: 'storage.reads_per_commit',
         kind: 'number',
         unit: 'count',
+        scaling: 'ratio',
         doc: 'The reads in `storage.read_latency`, per writing transaction.',
       },
       {
         name: 'storage.busiest_node.{cpu,disk}',
         kind: 'number',
         unit: 'fraction',
+        scaling: 'mean',
         doc: 'The highest CPU and disk utilization among the nodes of separated storage.',
       },
     ],

@@ -6,6 +6,7 @@ import {
   type MetricDefinition,
   type MetricFamily,
   type MetricSheet,
+  type Scaling,
 } from '../../family.ts';
 import { Histogram } from '../../latency/histogram.ts';
 import type { Observed, ObservedServer, ObservedTable } from '../../observed.ts';
@@ -18,41 +19,59 @@ const BLOAT_RESOLUTION = 1e-4;
 
 function metric(
   name: string,
+  scaling: Scaling | null,
   kind: MetricDefinition['kind'],
   unit: MetricDefinition['unit'],
   doc: string,
 ): MetricDefinition {
-  return { name: `servers.<server>.${name}`, kind, unit, doc };
+  return { name: `servers.<server>.${name}`, kind, unit, scaling, doc };
 }
 
 const DEFINITIONS: readonly MetricDefinition[] = [
   loose(
     metric(
       'tables.<table>.dead_tuples',
+      'amount',
       'gauge',
       'count',
       'Dead tuples and dead line pointers, whether or not vacuum can remove them yet. Sampled ' +
         'before and after each vacuum, at commits and during replay, at most 4 times per second.',
     ),
   ),
-  loose(metric('tables.<table>.live_tuples', 'gauge', 'count', 'Live tuples in the table.')),
+  loose(
+    metric('tables.<table>.live_tuples', 'amount', 'gauge', 'count', 'Live tuples in the table.'),
+  ),
   loose(
     metric(
       'tables.<table>.bytes',
+      'amount',
       'gauge',
       'bytes',
       'Size of the table including its indexes and its TOAST table.',
     ),
   ),
   loose(
-    metric('tables.<table>.heap_bytes', 'gauge', 'bytes', 'Size of the table without its indexes.'),
+    metric(
+      'tables.<table>.heap_bytes',
+      'amount',
+      'gauge',
+      'bytes',
+      'Size of the table without its indexes.',
+    ),
   ),
   loose(
-    metric('tables.<table>.index_bytes', 'gauge', 'bytes', 'Total size of the table’s indexes.'),
+    metric(
+      'tables.<table>.index_bytes',
+      'amount',
+      'gauge',
+      'bytes',
+      'Total size of the table’s indexes.',
+    ),
   ),
   loose(
     metric(
       'tables.<table>.partitions',
+      'same',
       'gauge',
       'count',
       'Number of partitions. A partitioned table’s tuple and size metrics sum over its partitions.',
@@ -61,12 +80,15 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   loose(
     metric(
       'tables.<table>.bloat',
+      'same',
       'gauge',
       'fraction',
       'Bloat: the share of the table’s pages that a rewrite would free.',
     ),
   ),
-  loose(metric('tables.<table>.vacuums', 'number', 'count', 'Completed vacuums of the table.')),
+  loose(
+    metric('tables.<table>.vacuums', 'same', 'number', 'count', 'Completed vacuums of the table.'),
+  ),
   {
     name: 'servers.<server>.tables.<table>.vacuum_time',
     kind: 'distribution',
@@ -76,18 +98,21 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
   metric(
     'tables.<table>.vacuum_pages',
+    'amount',
     'number',
     'count',
     'Heap pages scanned by vacuums, excluding skipped pages and index pages.',
   ),
   metric(
     'tables.<table>.xid_age',
+    'amount',
     'gauge',
     'count',
     'The age of the table’s relfrozenxid, sampled together with its dead tuples.',
   ),
   metric(
     'tables.<table>.buffered_bytes',
+    'amount',
     'number',
     'bytes',
     'Amount of the table and its indexes in shared buffers at the end of the run (pg_buffercache).',
@@ -95,20 +120,23 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   loose(
     metric(
       'tables.<table>.analyzes',
+      'same',
       'number',
       'count',
       'ANALYZE runs on the table, including those by autovacuum.',
     ),
   ),
-  loose(metric('autovacuum.workers', 'gauge', 'count', 'Running autovacuum workers.')),
+  loose(metric('autovacuum.workers', null, 'gauge', 'count', 'Running autovacuum workers.')),
   metric(
     'autovacuum.cancelled',
+    null,
     'number',
     'count',
     'Vacuums cancelled by a conflicting lock request.',
   ),
   metric(
     'autovacuum.refusals',
+    'amount',
     'number',
     'count',
     'Transactions rejected to prevent transaction ID wraparound (SQLSTATE 54000).',

@@ -1,0 +1,111 @@
+/** Reads the metrics of a result, and tells zero from not measured. */
+import type { RunResult } from './result.ts';
+
+export type Metrics = RunResult['metrics'];
+
+/** A measured metric whose name matches a pattern. */
+export interface Match {
+  readonly name: string;
+  /** The part of the name that stands for the pattern's first placeholder or choice. */
+  readonly subject: string;
+  /** The parts that stand for all its placeholders and choices, in order. */
+  readonly parts: readonly string[];
+  readonly value: number;
+}
+
+/** Returns a reader of `metrics`. With a `scope` such as `servers.pg1`, names are relative to it. */
+export function read(metrics: Metrics, scope = ''): Reading {
+  return new Reading(metrics, scope && `${scope}.`);
+}
+
+/**
+ * A pattern is written like a name in the catalog: `servers.<server>.{oom_kills,panics}`. A metric
+ * is not measured if it is null or the run does not report it.
+ */
+export class Reading {
+  private readonly metrics: Metrics;
+  private readonly prefix: string;
+
+  constructor(metrics: Metrics, prefix: string) {
+    this.metrics = metrics;
+    this.prefix = prefix;
+  }
+
+  /** Returns the metric's value, or null if it is not measured. */
+  value(name: string): number | null {
+    return this.metrics[this.prefix + name] ?? null;
+  }
+
+  /**
+   * Returns a count, a rate or a share of time, which is 0 if the run observed none. A statistic,
+   * a ratio, a downtime or a price has no such zero, and must be read with `value`.
+   */
+  amount(name: string): number {
+    return this.value(name) ?? 0;
+  }
+
+  /** Whether the metric is measured and above `limit`. */
+  exceeds(name: string, limit = 0): boolean {
+    const value = this.value(name);
+    return value !== null && value > limit;
+  }
+
+  /** Returns the subjects, such as servers, that have a matching metric, measured or null. */
+  subjects(pattern: string): string[] {
+    return this.names(pattern).map(([, subject]) => subject!);
+  }
+
+  /** Returns the matching metrics that are measured, in the result's order. */
+  all(pattern: string): Match[] {
+    return this.names(pattern).flatMap(([name, ...parts]) => {
+      const value = this.value(name);
+      return value === null ? [] : { name, subject: parts[0] ?? '', parts, value };
+    });
+  }
+
+  /** Returns the matching metrics that are above 0, the largest first. */
+  ranked(pattern: string): Match[] {
+    const positive = this.all(pattern).filter(({ value }) => value > 0);
+    return positive.sort((a, b) => b.value - a.value);
+  }
+
+  /** Returns the sum of the matching amounts. */
+  total(pattern: string): number {
+    return totalOf(this.all(pattern));
+  }
+
+  private names(pattern: string): RegExpExecArray[] {
+    const { prefix } = this;
+    const expression = expressionOf(pattern);
+    const own = Object.keys(this.metrics).filter((name) => name.startsWith(prefix));
+    return own.map((name) => expression.exec(name.slice(prefix.length))).filter((each) => !!each);
+  }
+}
+
+export function totalOf(matches: readonly Match[]): number {
+  return matches.reduce((sum, { value }) => sum + value, 0);
+}
+
+/** Returns the highest value, or null if there are no matches. */
+export function highestOf(matches: readonly Match[]): number | null {
+  return matches.length === 0 ? null : Math.max(...matches.map(({ value }) => value));
+}
+
+/** Returns the parts of `name` that stand for the placeholders and choices; null if it differs. */
+export function partsOf(name: string, pattern: string): string[] | null {
+  return expressionOf(pattern).exec(name)?.slice(1) ?? null;
+}
+
+const EXPRESSIONS = new Map<string, RegExp>();
+
+/** A placeholder stands for one part of a name, but a table's name may include its schema. */
+function expressionOf(pattern: string): RegExp {
+  if (!EXPRESSIONS.has(pattern)) {
+    const source = pattern
+      .replaceAll('.', '\\.')
+      .replace(/\{(.*?)\}/g, (_, words: string) => `(${words.replaceAll(',', '|')})`)
+      .replace(/<\w+>/g, (placeholder) => (placeholder === '<table>' ? '(.+?)' : '([^.]+)'));
+    EXPRESSIONS.set(pattern, new RegExp(`^${source}$`));
+  }
+  return EXPRESSIONS.get(pattern)!;
+}
