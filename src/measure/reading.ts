@@ -13,7 +13,7 @@ export interface Match {
   readonly value: number;
 }
 
-/** Returns a reader of `metrics`. With a `scope` such as `servers.pg1`, names are relative to it. */
+/** Returns a reader of `metrics`, whose names are relative to a `scope` such as `servers.pg1`. */
 export function read(metrics: Metrics, scope = ''): Reading {
   return new Reading(metrics, scope && `${scope}.`);
 }

@@ -6,7 +6,7 @@ import { type Comparison, metricsOf } from '../scenario/checks/expression.ts';
 import { offersLoad, peakLoad } from '../scenario/offered-load.ts';
 import type { Run } from '../scenario/variants.ts';
 import { freezeLoad } from './load.ts';
-import type { Changes, Derived, Simulator } from './simulator.ts';
+import type { Changes } from './simulator.ts';
 
 export interface WindowOptions {
   /** The number of transactions to measure; default 20,000. */
@@ -41,16 +41,6 @@ const SLOW = [
   ...['resharding', 'alerts', 'tables', 'checkpoints', 'autovacuum', 'slots', 'archiver'],
   ...['multixacts', 'xmin_horizon', 'wal.size', 'disk.used'],
 ];
-
-/** Returns `run` at its peak load, without faults, for a bounded number of transactions. */
-export async function steadyWindow(
-  simulator: Simulator,
-  run: Run,
-  options: WindowOptions = {},
-): Promise<Derived> {
-  const peak = await simulator.derive(run, peakChanges(run));
-  return peak.ok ? simulator.derive(peak.run, windowChanges(peak.run, options)) : peak;
-}
 
 /** Returns the changes that hold the load at its peak. */
 export function peakChanges(run: Run): Changes {

@@ -42,7 +42,7 @@ export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]):
   });
 }
 
-/** Counts the errors and unfinished transactions of `group`, or else of all groups that are down. */
+/** Counts the errors and unfinished transactions of `group`, or of all groups that are down. */
 function failedAttempts(metrics: Metrics, group: string | undefined, kind: string): number {
   const down = read(metrics).ranked(`clients.<clients>.outage.${kind}.ongoing`);
   const groups = group === undefined ? down.map(({ subject }) => subject) : [group];
