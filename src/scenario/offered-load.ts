@@ -61,7 +61,11 @@ export function meanLoad(
 }
 
 /** Returns the times at which the total load can have an extreme, in ascending order. */
-function turningPoints({ workload }: Scenario, from: Nanoseconds, to: Nanoseconds): Nanoseconds[] {
+export function turningPoints(
+  { workload }: Scenario,
+  from: Nanoseconds,
+  to: Nanoseconds,
+): Nanoseconds[] {
   const times = new Set([from]);
   for (const group of workload.clients.values()) {
     for (const segment of segmentsOf(scheduleOf(group), from, to)) {

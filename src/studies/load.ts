@@ -70,7 +70,8 @@ function frozenGroup(group: ClientGroup, at: Nanoseconds): Changes {
   return later.length > 0 ? { at: later, count } : { at: null, count: IDLE };
 }
 
-function changesOf({ scenario }: Run, change: (group: ClientGroup) => Changes): Changes {
+/** Returns the keys that `change` gives for each client group, under their full paths. */
+export function changesOf({ scenario }: Run, change: (group: ClientGroup) => Changes): Changes {
   return Object.fromEntries(
     [...scenario.workload.clients.values()].flatMap((group) =>
       Object.entries(change(group)).map(([key, value]) => [
@@ -93,6 +94,7 @@ function curveValue(curve: Curve, write: (value: number) => string | number): ob
   };
 }
 
-function rateText(perSecond: number): string {
+/** Writes a rate in the scenario language. */
+export function rateText(perSecond: number): string {
   return `${perSecond && significant(Math.max(LEAST_RATE, perSecond), 12)}/s`;
 }

@@ -1,11 +1,13 @@
 /** Makes a short window of a run at a constant load, and tells which checks it can judge. */
 import { distributionOf } from '../hardware/presets/laws.ts';
-import { toSeconds } from '../kernel/time.ts';
+import { MILLISECOND, type Nanoseconds, toSeconds } from '../kernel/time.ts';
 import { acceptedName, unitOfName } from '../measure/catalog.ts';
 import { type Comparison, metricsOf } from '../scenario/checks/expression.ts';
 import { offersLoad, peakLoad } from '../scenario/offered-load.ts';
+import { writeDuration } from '../scenario/units.ts';
 import type { Run } from '../scenario/variants.ts';
-import { freezeLoad } from './load.ts';
+import { changesOf, freezeLoad } from './load.ts';
+import { isJob } from './load-profile.ts';
 import type { Changes } from './simulator.ts';
 
 export interface WindowOptions {
@@ -49,7 +51,7 @@ export function peakChanges(run: Run): Changes {
 
 /**
  * Returns the changes that shorten `run` and remove its faults and every kind of check but `slo`.
- * The load is left as it is.
+ * Jobs are delayed by the warm-up, so that they are measured. Other load is left as it is.
  */
 export function windowChanges(run: Run, options: WindowOptions = {}): Changes {
   const { transactions = WINDOW_TRANSACTIONS, tps = expectedTps(run) } = options;
@@ -62,8 +64,20 @@ export function windowChanges(run: Run, options: WindowOptions = {}): Changes {
   return {
     duration: text(settling + measured),
     warmup: text(settling),
+    ...delayedJobs(run, Math.round(1000 * settling) * MILLISECOND),
     ...Object.fromEntries(dropped.filter((key) => key in run.values).map((key) => [key, null])),
   };
+}
+
+/** Returns the changes that make the jobs of a frozen phase start just after `warmup`. */
+export function delayedJobs(run: Run, warmup: Nanoseconds): Changes {
+  const first = warmup + MILLISECOND;
+  return changesOf(run, (group) => {
+    const { job, count, starts } = group;
+    if (!isJob(group) || job?.cycle) return {};
+    if (job) return { at: job.times.map((time) => writeDuration(time - job.times[0]! + first)) };
+    return count === 1 || starts > 0 ? { starts: writeDuration(first) } : {};
+  });
 }
 
 /** Returns what kind of run can judge a check. */
