@@ -7,18 +7,17 @@ import { surfaceOf } from './surface.ts';
 
 const current = await surfaceOf(ROOT);
 
-describe.each(['v1/surface.json', 'v1/surface-ec4b1ea3.json', 'v1/surface-c3607046.json'])(
-  '%s',
-  (file) => {
-    const released = JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'));
+const RELEASES = ['surface', 'surface-ec4b1ea3', 'surface-c3607046', 'surface-d0f6d8b8'];
 
-    test.each(Object.keys(released))('all %s still exist', (kind) => {
-      const names = new Set(current[kind]);
-      expect(released[kind].length).toBeGreaterThan(0);
-      expect(released[kind].filter((name) => !names.has(name))).toEqual([]);
-    });
-  },
-);
+describe.each(RELEASES.map((name) => `v1/${name}.json`))('%s', (file) => {
+  const released = JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'));
+
+  test.each(Object.keys(released))('all %s still exist', (kind) => {
+    const names = new Set(current[kind]);
+    expect(released[kind].length).toBeGreaterThan(0);
+    expect(released[kind].filter((name) => !names.has(name))).toEqual([]);
+  });
+});
 
 test('Scenario.other still holds the sections as written', () => {
   const { runs } = loadScenario(`

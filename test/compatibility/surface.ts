@@ -22,6 +22,7 @@ export async function surfaceOf(root: string): Promise<Surface> {
     entryPoints: sorted([...Object.keys(manifest.exports), ...Object.keys(manifest.bin)]),
     exports: sorted(await exportsOf(root, manifest, load)),
     commands: sorted(await commandsOf(runProgram)),
+    views: sorted(await viewsOf(runProgram)),
     scenarioKeys: sorted(keysOf(schema, schema, '')),
     bundledScenarios: sorted(
       files.filter((file) => file.endsWith('.yaml')).map((file) => basename(file, '.yaml')),
@@ -51,14 +52,22 @@ async function exportsOf(root, manifest, load) {
   return names;
 }
 
+async function outputOf(runProgram, words) {
+  let text = '';
+  const output = { write: (chunk) => (text += chunk), columns: 100 };
+  await runProgram(words, { stdout: output, stderr: output, version: '0' });
+  return text;
+}
+
+/** The views that `pgherd at` lists. */
+async function viewsOf(runProgram) {
+  const listing = await outputOf(runProgram, ['at', 'any.yaml', '0s']);
+  return listing.match(/^\S.*?(?= {2})/gm) ?? [];
+}
+
 /** Commands and their flags, as `--help` lists them. */
 async function commandsOf(runProgram) {
-  const help = async (...words) => {
-    let text = '';
-    const output = { write: (chunk) => (text += chunk), columns: 100 };
-    await runProgram([...words, '--help'], { stdout: output, stderr: output, version: '0' });
-    return text;
-  };
+  const help = (...words) => outputOf(runProgram, [...words, '--help']);
   const flags = (text) =>
     [...text.matchAll(/^ {2}(?:(-\w), )?(--[\w-]+)( <)?/gm)].flatMap(([, short, long, value]) => [
       ...(short ? [short] : []),
