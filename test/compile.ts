@@ -12,10 +12,11 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 export function compile(): void {
   if (process.env['SKIP_BUILD']) return;
   const compiled = statSync(PGHERD, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const sources = readdirSync(`${ROOT}src`, { recursive: true, encoding: 'utf8' });
-  if (sources.every((name) => statSync(`${ROOT}src/${name}`).mtimeMs < compiled)) return;
-  const words = ['tsc', '-p', 'tsconfig.build.json', '--noCheck', '--declaration', 'false'];
-  execFileSync('npx', words, { cwd: ROOT, stdio: 'inherit' });
-  for (const script of ['write-assets', 'write-program'])
-    execFileSync(process.execPath, [`dist/cli/${script}.js`], { cwd: ROOT, stdio: 'inherit' });
+  const sources = ['src', 'bench/build'].flatMap((folder) =>
+    readdirSync(ROOT + folder, { recursive: true }).map((name) => `${ROOT}${folder}/${name}`),
+  );
+  if (sources.every((path) => statSync(path).mtimeMs < compiled)) return;
+  const npx = (...words) => execFileSync('npx', words, { cwd: ROOT, stdio: 'inherit' });
+  npx('tsc', '-p', 'tsconfig.build.json', '--noCheck', '--declaration', 'false');
+  npx('tsx', 'bench/build/main.ts', '--no-declarations');
 }

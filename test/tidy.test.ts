@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { SCRIPTS } from '../src/platform/assets.ts';
+import { SCRIPTS } from '../bench/build/assets.ts';
 import { folderOf } from './helpers/layers.ts';
 import {
   functionsOf,
@@ -36,9 +36,9 @@ function longest(values: readonly number[]): number {
 
 /** What may stand beside the folders; whatever else is there got there by accident. */
 const AT_THE_TOP = [
-  ...['.ci', '.gitignore', 'CHANGELOG.md', 'LICENSE', 'README.md', 'bench', 'biome.json'],
-  ...['docs', 'package-lock.json', 'package.json', 'reports', 'scenarios', 'src', 'test'],
-  ...['tsconfig.build.json', 'tsconfig.json', 'vitest.config.ts'],
+  ...['.ci', '.gitignore', 'CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'bench'],
+  ...['biome.json', 'docs', 'package-lock.json', 'package.json', 'reports', 'scenarios', 'src'],
+  ...['test', 'tsconfig.build.json', 'tsconfig.json', 'vitest.config.ts'],
 ];
 
 test('nothing else is kept at the top', () => {
@@ -136,9 +136,6 @@ describe('finish', () => {
       'src/cli/main.ts',
       'src/workers/worker.ts',
       'src/sql/planner/pglite-worker.ts',
-      'src/cli/write-schema.ts',
-      'src/cli/write-assets.ts',
-      'src/cli/write-program.ts',
       ...Object.values(SCRIPTS),
     ];
     const byPath = new Map(SOURCES.map((file) => [file.path, file]));

@@ -35,12 +35,14 @@ export async function surfaceOf(root: string): Promise<Surface> {
 /** Values come from the built modules; types exist only in the source of the entry points. */
 async function exportsOf(root, manifest, load) {
   const names: string[] = [];
-  for (const [entry, target] of Object.entries<{ default?: string }>(manifest.exports)) {
+  for (const [entry, target] of Object.entries<{ default?: string; types: string }>(
+    manifest.exports,
+  )) {
     if (target.default === undefined) continue;
     for (const [name, value] of Object.entries(await load(target.default))) {
       names.push(`${entry} ${typeof value} ${name}`);
     }
-    const path = target.default.replace('dist', 'src').replace(/\.js$/, '.ts');
+    const path = target.types.replace(/dist(\/types)?/, 'src').replace(/\.d\.ts$/, '.ts');
     const source = readFileSync(join(root, path), 'utf8');
     for (const [, allTypes, list] of source.matchAll(/^export (type )?\{([^}]*)\}/gm)) {
       for (const item of list.split(',').map((each) => each.trim())) {

@@ -1,5 +1,4 @@
 /** Builds the player's page from a scenario file, or from the course's bundled scenarios. */
-import { readFileSync } from 'node:fs';
 import { asset } from '../../platform/assets.ts';
 import { interruptibly } from '../../platform/interrupt.ts';
 import { LESSONS } from '../../player/course.ts';
@@ -60,12 +59,8 @@ export function coursePage({ variant, set, seed }: PageOptions, io: Io): Page {
   return { ok: true, html: render(data), inputs: courseFiles(io.scenarios) };
 }
 
-/** Packs the lessons' scenarios from the folder of bundled scenarios. The build stores them. */
-export function packCourse(folder: string): PackedScenario[] {
-  return courseFiles(folder).map((file) => packSource({ file, text: readFileSync(file, 'utf8') }));
-}
-
-function courseFiles(folder: string): string[] {
+/** Returns the paths of the lessons' scenarios in the folder of bundled scenarios. */
+export function courseFiles(folder: string): string[] {
   const bundled = bundledScenarios(folder);
   return [...new Set(LESSONS.map(({ scenario }) => bundled.get(scenario)!))];
 }

@@ -2,22 +2,29 @@
  * An initialized data directory for PGlite, which the build stores in the package. Loading it takes
  * about a quarter of the time of running initdb.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
+import { brotliDecompressSync } from 'node:zlib';
 import type { PGlite } from '@electric-sql/pglite';
 import { ASSETS } from '../../platform/assets.ts';
+import { contribExtensions } from './contrib.ts';
 
-/** The name has PGlite's version, because a user's installation may have a newer one. */
-function archive(): URL {
+const SETTINGS = [
+  'ignore_checksum_failure=on',
+  // One transaction locks every table and index of a schema.
+  'max_locks_per_transaction=1024',
+];
+
+/** Returns the archive's path. Its name has PGlite's version, as a user may have a newer one. */
+export function archive(): URL {
   const entry = createRequire(import.meta.url).resolve('@electric-sql/pglite');
   const { version } = JSON.parse(readFileSync(join(dirname(entry), '../package.json'), 'utf8'));
   return new URL(`pglite-${version}.tar.br`, ASSETS);
 }
 
 /** Returns the stored data directory, or null if the installed PGlite has none. */
-export function emptyCluster(): Blob | null {
+function emptyCluster(): Blob | null {
   try {
     return new Blob([brotliDecompressSync(readFileSync(archive()))]);
   } catch {
@@ -25,14 +32,13 @@ export function emptyCluster(): Blob | null {
   }
 }
 
-/** Stores the data directory of a new database, unless an earlier build has done so. */
-export async function storeEmptyCluster(start: () => Promise<PGlite>): Promise<void> {
-  if (existsSync(archive())) return;
-  const database = await start();
-  await database.exec('CHECKPOINT');
-  const tar = await (await database.dumpDataDir('none')).arrayBuffer();
-  await database.close();
-  // A 16 MB window finds the repetition between the three databases that initdb creates.
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 24 };
-  writeFileSync(archive(), brotliCompressSync(tar, { params }));
+/** Starts PGlite on an empty database. */
+export async function createDatabase(): Promise<PGlite> {
+  const { PGlite } = await import('@electric-sql/pglite');
+  const loadDataDir = emptyCluster();
+  return PGlite.create({
+    ...(loadDataDir && { loadDataDir }),
+    extensions: await contribExtensions(),
+    startParams: [...PGlite.defaultStartParams, ...SETTINGS.flatMap((each) => ['-c', each])],
+  });
 }

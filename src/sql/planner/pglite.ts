@@ -7,8 +7,7 @@
 import type { PGlite } from '@electric-sql/pglite';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { btreePages } from './btree-file.ts';
-import { contribExtensions } from './contrib.ts';
-import { emptyCluster } from './empty-cluster.ts';
+import { createDatabase } from './empty-cluster.ts';
 import { ServerStopped } from './server-stopped.ts';
 
 /** The fields of a Postgres error. */
@@ -51,12 +50,6 @@ interface MemoryFiles {
   lookupPath(path: string): { readonly node: { usedBytes: number } };
 }
 
-const SETTINGS = [
-  'ignore_checksum_failure=on',
-  // One transaction locks every table and index of a schema.
-  'max_locks_per_transaction=1024',
-];
-
 /** Starts PGlite in this thread, which takes some seconds and has no time limit. */
 export async function startPglite(): Promise<Required<PlanningServer>> {
   let current: Instance | null = await startInstance();
@@ -88,17 +81,6 @@ interface Instance {
   readonly database: PGlite;
   readonly version: string;
   readonly directory: string;
-}
-
-/** Starts PGlite on an empty database. */
-export async function createDatabase(): Promise<PGlite> {
-  const { PGlite } = await import('@electric-sql/pglite');
-  const loadDataDir = emptyCluster();
-  return PGlite.create({
-    ...(loadDataDir && { loadDataDir }),
-    extensions: await contribExtensions(),
-    startParams: [...PGlite.defaultStartParams, ...SETTINGS.flatMap((each) => ['-c', each])],
-  });
 }
 
 async function startInstance(): Promise<Instance> {

@@ -11,10 +11,16 @@ import { ROOT } from '../../platform/assets.ts';
  */
 export function buildId(): string {
   const extension = extname(fileURLToPath(import.meta.url));
-  const root = fileURLToPath(new URL(extension === '.ts' ? 'src' : 'dist', ROOT));
-  const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
+  // A checkout also has the modules that were bundled, which an installed package lacks.
+  const folders = extension === '.ts' ? ['src'] : ['dist/bin', 'dist/lib'];
+  const root = fileURLToPath(ROOT);
+  const files = folders
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map(
+        (file) => `${folder}/${file.replaceAll(sep, '/')}`,
+      ),
+    )
     .filter((file) => file.endsWith(extension))
-    .map((file) => file.replaceAll(sep, '/'))
     .sort();
   const hash = createHash('sha256').update(serialize(null));
   for (const file of files) hash.update(`\0${file}\0`).update(readFileSync(join(root, file)));

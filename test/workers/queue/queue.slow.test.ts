@@ -55,7 +55,7 @@ afterAll(async () => {
 }, 60_000);
 
 async function pgherd(words: readonly string[], execute = threads) {
-  const scenarios = fileURLToPath(new URL('../../cli/scenarios', DIST));
+  const scenarios = fileURLToPath(new URL('../scenarios', DIST));
   const io = stubIo({ model, scenarios, execute });
   const status = await runProgram(words, io);
   return { status, stdout: io.stdout.text, stderr: io.stderr.text };

@@ -20,7 +20,7 @@ beforeAll(async () => {
   for (const i of [0, 1, 2, 3, 4]) sites.push(new Site(i < 4 ? server : crashing, `q${i}`, root));
   cpSync(DIST, join(root, 'dist'), { recursive: true });
   for (const name of ['node_modules', 'package.json']) {
-    symlinkSync(fileURLToPath(new URL(`../../cli/${name}`, DIST)), join(root, name));
+    symlinkSync(fileURLToPath(new URL(`../${name}`, DIST)), join(root, name));
   }
 }, 120_000);
 
@@ -36,7 +36,7 @@ describe.concurrent('the queue', { timeout: 120_000 }, () => {
     const site = sites[0]!;
     const copy = sleepingWorker(pathToFileURL(join(root, 'dist/')));
     const upgraded = await site.worker(copy);
-    appendFileSync(join(root, 'dist/kernel/time.js'), '// changed\n');
+    appendFileSync(join(root, 'dist/lib/index.js'), '// changed\n');
     const { stderr, outcomes, expected } = site.submit(1);
     await upgraded.prints('changed on disk');
     const other = await site.worker(copy);

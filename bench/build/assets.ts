@@ -1,0 +1,68 @@
+/** Writes the browser scripts, the course and PGlite's data directory into `dist/assets`. */
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { brotliCompressSync, constants } from 'node:zlib';
+import { build } from 'esbuild';
+import { ASSETS, ROOT, type Script } from '../../src/platform/assets.ts';
+import { built } from '../built.ts';
+import { englishOnly } from './english-only.ts';
+import { licenceComment } from './licences.ts';
+
+/** The entry point of each browser script, which is bundled into one file. */
+export const SCRIPTS: Readonly<Record<Script, string>> = {
+  report: 'src/report/browser/main.ts',
+  player: 'src/player/page/main.ts',
+  'player-worker': 'src/player/worker.ts',
+};
+
+const root = fileURLToPath(ROOT);
+
+export async function writeAssets(): Promise<void> {
+  await writeScripts();
+  await writeCourse();
+  await writeEmptyCluster();
+}
+
+async function writeScripts(): Promise<void> {
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: SCRIPTS,
+    outdir: fileURLToPath(ASSETS),
+    bundle: true,
+    minify: true,
+    format: 'iife',
+    target: 'es2022',
+    metafile: true,
+    plugins: [englishOnly],
+  });
+  for (const [output, { inputs }] of Object.entries(metafile.outputs)) {
+    if (!output.endsWith('.js')) continue;
+    const files = Object.keys(inputs).filter((input) => input.includes('node_modules/'));
+    appendFileSync(resolve(root, output), licenceComment(files.map((file) => resolve(root, file))));
+  }
+}
+
+/** Loading the course's scenarios would otherwise be the larger part of starting `pgherd play`. */
+async function writeCourse(): Promise<void> {
+  const { courseFiles, packSource }: typeof import('../../src/cli/play/page.ts') =
+    await built('cli/play/page.js');
+  const course = courseFiles(resolve(root, 'scenarios')).map((file) =>
+    packSource({ file, text: readFileSync(file, 'utf8') }),
+  );
+  writeFileSync(new URL('course.json', ASSETS), JSON.stringify(course));
+}
+
+/** Stores the data directory of a new database, unless an earlier build has done so. */
+async function writeEmptyCluster(): Promise<void> {
+  const { archive, createDatabase }: typeof import('../../src/sql/planner/empty-cluster.ts') =
+    await built('sql/planner/empty-cluster.js');
+  if (existsSync(archive())) return;
+  const database = await createDatabase();
+  await database.exec('CHECKPOINT');
+  const tar = await (await database.dumpDataDir('none')).arrayBuffer();
+  await database.close();
+  // A 16 MB window finds the repetition between the three databases that initdb creates.
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 24 };
+  writeFileSync(archive(), brotliCompressSync(tar, { params }));
+}

@@ -1,0 +1,22 @@
+/** Copies the declarations that the package's entry points need into `dist/types`. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { ROOT } from '../../src/platform/assets.ts';
+
+const COMPILED = new URL('dist/', ROOT);
+const TYPES = new URL('dist/types/', ROOT);
+
+/** The relative path of an import, an export or an `import()` type, without its extension. */
+const IMPORT = /\b(?:from |import\(|import )["'](\.\.?\/[^"']+)\.[jt]s["']/g;
+
+export function writeDeclarations(): void {
+  rmSync(TYPES, { recursive: true, force: true });
+  const { exports } = JSON.parse(readFileSync(new URL('package.json', ROOT), 'utf8'));
+  const entries = Object.values<{ types?: string }>(exports).flatMap(({ types }) => types ?? []);
+  const needed = new Set(entries.map((path) => new URL(path, ROOT).href));
+  for (const target of needed) {
+    const text = readFileSync(new URL(target.slice(TYPES.href.length), COMPILED), 'utf8');
+    mkdirSync(new URL('.', target), { recursive: true });
+    writeFileSync(new URL(target), text);
+    for (const [, path] of text.matchAll(IMPORT)) needed.add(new URL(`${path}.d.ts`, target).href);
+  }
+}

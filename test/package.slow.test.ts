@@ -1,0 +1,35 @@
+/** The bundle that the package ships. `.ci/run` also installs the packed package and uses it. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
+import { buildSync } from 'esbuild';
+import { expect, test } from 'vitest';
+import { loadScenario, simulate } from '../src/index.ts';
+import { ROOT } from './helpers/source.ts';
+
+const read = (path) => readFileSync(join(ROOT, path), 'utf8');
+
+test("the library runs without Node's modules and globals, and gives the source's digest", () => {
+  const { outputFiles } = buildSync({
+    stdin: { contents: "export * from 'pgherd';", resolveDir: ROOT },
+    ...{ bundle: true, write: false, platform: 'browser', globalName: 'pgherd' },
+  });
+  const webGlobals = { performance, structuredClone, TextDecoder, TextEncoder, URL };
+  const library = runInNewContext(`${outputFiles[0].text}; pgherd`, webGlobals);
+  const text = read('test/compatibility/v1/d0f6d8b8/played.yaml');
+  expect(library.simulate(library.loadScenario(text).runs[0]).digest).toBe(
+    simulate(loadScenario(text).runs[0]).digest,
+  );
+});
+
+test('the bundle carries the licences of its libraries', () => {
+  const licences = read('dist/lib/LICENSES.txt');
+  for (const library of ['commander', 'immer', 'yaml', 'zod'])
+    expect(licences.includes(read(`node_modules/${library}/LICENSE`).trim()), library).toBe(true);
+});
+
+test('the path that the command had in earlier releases still starts it', () => {
+  const output = execFileSync(process.execPath, [join(ROOT, 'dist/cli/main.js'), '--version']);
+  expect(String(output).trim()).toBe(JSON.parse(read('package.json')).version);
+});
