@@ -1,7 +1,10 @@
 import { defineConfig } from 'vitest/config';
 import { compile } from './test/compile.ts';
+import { SAMPLE, SAMPLE_VARIABLE, sampleReporter } from './test/helpers/sample.ts';
 
 compile();
+// Every test process gets the same sample, even if the commit or the day changes meanwhile.
+process.env[SAMPLE_VARIABLE] = String(SAMPLE);
 
 /** The kernel's closed forms. Each file gets its own process, so V8 optimizes for it alone. */
 const LONG = ['test/kernel/queueing/**/*.test.ts'];
@@ -63,6 +66,7 @@ export default defineConfig({
     testTimeout: 180_000,
     hookTimeout: 180_000,
     maxWorkers: 2,
+    reporters: ['default', sampleReporter],
     execArgv: [NURSERY, INLINING, '--import', 'tsx', ...FROM_DIST],
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { sampleOf } from './helpers/exhaustive.ts';
 import { PGHERD } from './helpers/program.ts';
+import { sampleOf } from './helpers/sample.ts';
 import { ROOT } from './helpers/source.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'pgherd-docs-'));
@@ -30,7 +30,9 @@ function folderFor(page) {
   return folder;
 }
 
-const PAGES = sampleOf(['tutorial', 'teachers', 'property-tests', 'architects'], 3);
+/** The approximate seconds of CPU time that each page's commands take. */
+const SECONDS = { tutorial: 70, architects: 60, teachers: 45, 'property-tests': 50 };
+const PAGES = sampleOf(Object.keys(SECONDS), 2, (page) => SECONDS[page]);
 
 describe.each(PAGES)('docs/%s.md', (name) => {
   const page = `docs/${name}.md`;

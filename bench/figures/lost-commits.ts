@@ -83,20 +83,21 @@ export interface Losses {
   readonly failovers: number;
 }
 
-export function lossesByPowerOff(seeds: number): Losses {
+export function lossesByPowerOff(seeds: readonly number[]): Losses {
   return losses(seeds, POWER_OFF, [], 0);
 }
 
-export function lossesByCutAndPowerOff(seeds: number): Losses {
+export function lossesByCutAndPowerOff(seeds: readonly number[]): Losses {
   return losses(seeds, CUT_AND_POWER_OFF, [], ONE_WAY);
 }
 
 /** Losses in synchronous mode after a power loss, with a simultaneous network cut if `cut`. */
-export function lossesWithSynchronousMode(seeds: number, cut: boolean): Losses {
+export function lossesWithSynchronousMode(seeds: readonly number[], cut: boolean): Losses {
   return losses(seeds, cut ? CUT_AND_POWER_OFF : POWER_OFF, SYNC, 0);
 }
 
-export function lostCommitFigures(seeds: number): Figure[] {
+export function lostCommitFigures(count: number): Figure[] {
+  const seeds = Array.from({ length: count }, (_, i) => i + 1);
   return [
     figure('power loss', lossesByPowerOff(seeds)),
     figure('power loss and network cut', lossesByCutAndPowerOff(seeds)),
@@ -126,7 +127,7 @@ function never(what: string, { seeds, most, failovers }: Losses): Figure {
 }
 
 function losses(
-  seeds: number,
+  seeds: readonly number[],
   faults: (at: string) => string,
   set: readonly string[],
   onTheWay: Nanoseconds,
@@ -136,7 +137,7 @@ function losses(
   let atStake = 0;
   let surprises = 0;
   let failovers = 0;
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of seeds) {
     const at = new Random(`fault ${seed}`).integer(EARLIEST, LATEST);
     const run = runOnce(`${BASE}${faults(`${at / MICROSECOND}us`)}`, set, seed);
     lost.push(run.lost);
@@ -149,9 +150,9 @@ function losses(
     if (run.promoted) failovers++;
   }
   return {
-    seeds,
-    rate: answers / seeds / ((LATEST - EARLIEST + ONE_WAY) / SECOND),
-    expected: atStake / seeds,
+    seeds: seeds.length,
+    rate: answers / seeds.length / ((LATEST - EARLIEST + ONE_WAY) / SECOND),
+    expected: atStake / seeds.length,
     lost: estimate(lost)!,
     most: Math.max(...lost),
     surprises,

@@ -11,7 +11,7 @@ import type { Row } from '../../bench/fidelity/row.ts';
 import { LINUX_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
-import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
+import { isTurnOf } from '../helpers/sample.ts';
 import { directoryOf, syntheticFiles, syntheticV1, TRUTH, withFewSamples } from './measurements.ts';
 
 function run(...given: string[]) {
@@ -84,7 +84,7 @@ describe('npm run fidelity on user-supplied measurements', () => {
   });
 });
 
-describe.runIf(EXHAUSTIVE)('a whole directory', () => {
+describe.runIf(isTurnOf('fidelity of a whole directory'))('a whole directory', () => {
   const folder = directoryOf({ ...syntheticFiles(), V1: syntheticV1(), V91: {}, V90: {} });
   const json = join(folder, 'rows.json');
   let report: ReturnType<typeof run>;

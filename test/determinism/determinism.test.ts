@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { sampleOf } from '../helpers/exhaustive.ts';
+import { sampleOf } from '../helpers/sample.ts';
 import type { Fingerprint } from './digests.ts';
 import { divergence, fingerprints, installNodes, type Node } from './nodes.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sampleOf } from '../helpers/exhaustive.ts';
+import { sampleOf } from '../helpers/sample.ts';
 import { readBugs } from './bugs.ts';
 import { PlantedBugs, type Verdict } from './planted.ts';
 

@@ -17,7 +17,7 @@
  * after 240 s.
  */
 import { test } from 'vitest';
-import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
+import { isTurnOf } from '../helpers/sample.ts';
 import { between, plusMinus, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
 
@@ -59,7 +59,7 @@ workload:
   return metric(result, 'throughput.tps');
 }
 
-test.runIf(EXHAUSTIVE).each([
+test.runIf(isTurnOf('data size on host A')).each([
   { builtin: 'tpcb-like', published: [8_620, 8_048, 4_704] },
   { builtin: 'simple-update', published: [13_245, 11_525, 5_211] },
 ] as const)('host A, $builtin: data that fits in memory costs under 15%', (row) => {
@@ -76,7 +76,7 @@ test.runIf(EXHAUSTIVE).each([
   });
 });
 
-test.runIf(EXHAUSTIVE).each([
+test.runIf(isTurnOf('data size on host B')).each([
   { builtin: 'tpcb-like', published: 17_304 / 31_347 },
   { builtin: 'simple-update', published: 19_867 / 52_720 },
 ] as const)('host B, $builtin: data as large as memory lowers throughput', (row) => {

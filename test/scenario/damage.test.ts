@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../src/kernel/random.ts';
 import { loadScenario } from '../../src/run/index.ts';
-import { sampleOf } from '../helpers/exhaustive.ts';
+import { sampleOf } from '../helpers/sample.ts';
 import { examples, strays } from './support.ts';
 
 // The YAML parser reads the environment for every token, and a plain copy is faster to read.

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { loadScenario } from '../../src/run/index.ts';
-import { sampleOf } from '../helpers/exhaustive.ts';
+import { sampleOf } from '../helpers/sample.ts';
 import { examples, load, minimal, problems, strays } from './support.ts';
 
 describe('a truncated file', () => {

@@ -1,22 +1,20 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { runTimes } from '../../src/cli/bundled.ts';
 import { hashOf, readRecord } from '../../src/cli/claims/record.ts';
-import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
+import { MILLISECOND } from '../../src/kernel/index.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { formatProblem, loadScenario, type Run } from '../../src/run/index.ts';
 import { type SimulateOptions, simulateAlone } from '../../src/run/simulate.ts';
 import { judgeReferences } from '../../src/run/verdict.ts';
+import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { digestOf } from '../determinism/support.ts';
-import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
+import { sampleOf } from '../helpers/sample.ts';
 
 const FOLDER = fileURLToPath(new URL('../../scenarios/', import.meta.url));
 /** Only `npm run scenarios` runs sweep points at full length. */
 const CUT = 300 * MILLISECOND;
-
-/** Runs that take more than about 1.5 s, with the simulated seconds to run here. */
-export type Long = Readonly<Record<string, number>>;
 
 interface Bundled {
   readonly name: string;
@@ -64,69 +62,58 @@ function expectRecorded(run: Run, hash: string, claims: RunResult['claims']): vo
   expect(recorded.map(verdictOf), advice).toEqual(claims.map(verdictOf));
 }
 
-const RUN_TIMES = runTimes(FOLDER);
-/** Unless the run is exhaustive, a scenario that takes more seconds runs only its base. */
+/** A scenario that takes at most this many seconds is in every sample. */
 const CHEAP = 3;
+const EXPENSIVE = [...runTimes(FOLDER)].filter(([, seconds]) => seconds > CHEAP);
+/** A scenario is sampled whole, because its variants and points are compared with each other. */
+const SAMPLED = new Map(sampleOf(EXPENSIVE, 5, ([, seconds]) => seconds));
 
 function isSelected({ run }: Bundled): boolean {
-  const seconds = RUN_TIMES.get(run.scenario.name) ?? 0;
-  return EXHAUSTIVE || run.variant === 'base' || seconds <= CHEAP;
+  const { name } = run.scenario;
+  return SAMPLED.has(name) || !EXPENSIVE.some(([each]) => each === name);
 }
 
-/** Tests every scenario in a folder. Long runs and sweep points are shortened. */
-export function judgeFolder(folder: string, long: Long): void {
+/** Loads every scenario in a folder, and runs those of the sample. Sweep points are shortened. */
+export function judgeFolder(folder: string): void {
   const loaded = runsOf(folder);
   const runs = loaded.filter(isSelected);
-  const leftOut = new Set(loaded.filter((each) => !isSelected(each)).map(({ name }) => name));
-  const shortened = Object.entries(long).filter(([name]) => !leftOut.has(name));
-  const whole = runs.filter(({ name, run }) => run.kind !== 'point' && long[name] === undefined);
+  const whole = runs.filter(({ run }) => run.kind !== 'point');
+  const points = runs.filter(({ run }) => run.kind === 'point');
+  const sweeps = [...new Set(points.map(({ run }) => run.scenario.name))];
 
-  describe('full length: expectations and consistency checks pass', () => {
-    it.each(whole)('$name', ({ run, hash }) => {
-      const result = judgeReferences(run, fullResultOf(run), fullResultOf);
-      const { verdict, observe, expect: expected, lawsBroken, claims } = result;
-      expect([...observe, ...expected].filter(({ holds }) => !holds)).toEqual([]);
-      expect(observe.length + expected.length).toBeGreaterThan(0);
-      expect(verdict).toBe('held');
-      expect(lawsBroken).toEqual([]);
-      expectRecorded(run, hash, claims);
-    });
+  // A sample may leave this folder nothing to run, and vitest fails a file without tests.
+  it('every scenario loads', () => {
+    expect(loaded.length).toBeGreaterThan(0);
   });
 
-  if (shortened.length > 0) {
-    describe('shortened: consistency checks pass, and observing does not change the start', () => {
-      it.each(shortened)('%s', (name, seconds) => {
-        const { run } = runs.find((each) => each.name === name)!;
-        const until = seconds * SECOND;
-        expect(until).toBeLessThan(run.scenario.duration);
-        const result = resultOf(run, { until });
-        expect(result.lawsBroken).toEqual([]);
-        expect(result.cost.transactions).toBeGreaterThan(0);
-        const begin = until / 5;
-        expect(resultOf(run, { until: begin }).digest).toBe(digestOf(run, begin));
-      });
-    });
-  }
+  it.each(whole)('$name: expectations and consistency checks pass', ({ run, hash }) => {
+    const result = judgeReferences(run, fullResultOf(run), fullResultOf);
+    const { verdict, observe, expect: expected, lawsBroken, claims } = result;
+    expect([...observe, ...expected].filter(({ holds }) => !holds)).toEqual([]);
+    expect(observe.length + expected.length).toBeGreaterThan(0);
+    expect(verdict).toBe('held');
+    expect(lawsBroken).toEqual([]);
+    expectRecorded(run, hash, claims);
+  });
 
-  describe('shortened sweep points: consistency checks pass, and all points differ', () => {
-    const points = runs.filter(({ run }) => run.kind === 'point');
-    const early = new Map<string, string>();
+  const observed = whole.filter(({ run }) => SAMPLED.has(run.scenario.name));
+  it.each(observed)('$name: observing does not change the start', ({ run }) => {
+    const until = Math.ceil(run.scenario.duration / 25);
+    expect(resultOf(run, { until }).digest).toBe(digestOf(run, until));
+  });
 
-    it.each(points)('$name', ({ name, run }) => {
+  it.each(sweeps)('%s: consistency checks pass in every point, and all points differ', (sweep) => {
+    const own = points.filter(({ run }) => run.scenario.name === sweep);
+    const early = own.map(({ name, run }) => {
       const result = resultOf(run, { until: CUT });
-      expect(result.lawsBroken).toEqual([]);
-      expect(result.cost.transactions).toBeGreaterThan(0);
-      early.set(name, result.digest);
+      expect(result.lawsBroken, name).toEqual([]);
+      expect(result.cost.transactions, name).toBeGreaterThan(0);
+      return result.digest;
     });
-
-    it('all points give distinct runs', () => {
-      const all = [...early.values()];
-      const isAlone = (digest: string) => all.indexOf(digest) === all.lastIndexOf(digest);
-      const digests = points.map(({ name, run }) => {
-        const digest = early.get(name)!;
-        return isAlone(digest) ? digest : digestOf(run, run.scenario.duration / 2);
-      });
-      expect(new Set(digests).size).toBe(points.length);
-    });
+    const isAlone = (digest: string) => early.indexOf(digest) === early.lastIndexOf(digest);
+    const digests = own.map(({ run }, i) =>
+      isAlone(early[i]!) ? early[i] : digestOf(run, run.scenario.duration / 2),
+    );
+    expect(new Set(digests).size).toBe(own.length);
   });
 }

@@ -1,3 +1,3 @@
 import { judgeFolder } from './bundled.ts';
 
-judgeFolder('caching', { 'cache-capacity two-minutes': 35 });
+judgeFolder('caching');

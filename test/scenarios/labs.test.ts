@@ -1,3 +1,3 @@
 import { judgeFolder } from './bundled.ts';
 
-judgeFolder('labs', {});
+judgeFolder('labs');

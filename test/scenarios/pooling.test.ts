@@ -1,3 +1,3 @@
 import { judgeFolder } from './bundled.ts';
 
-judgeFolder('pooling', { 'serverless-spike base': 2 });
+judgeFolder('pooling');

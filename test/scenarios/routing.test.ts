@@ -1,3 +1,3 @@
 import { judgeFolder } from './bundled.ts';
 
-judgeFolder('routing', { 'read-after-write wait': 9 });
+judgeFolder('routing');

@@ -1,27 +1,3 @@
 import { judgeFolder } from './bundled.ts';
 
-judgeFolder('server', {
-  'crash-recovery asynchronous': 5.5,
-  'crash-recovery base': 5,
-  'crash-recovery power': 5,
-  'crash-recovery restart': 5.5,
-  'fpw-sawtooth base': 10,
-  'fpw-sawtooth by-volume': 9,
-  'fpw-sawtooth longer': 8.5,
-  'fpw-sawtooth without-images': 9.5,
-  'hot-row base': 1,
-  'hot-row more-clients': 1,
-  'hot-row spread': 0.25,
-  'instance-resize behind-a-standby': 232,
-  'is-it-meaningful overloaded-longer': 0.35,
-  'memory-sizing fits': 0.5,
-  'memory-sizing ten': 0.5,
-  'sublinear-cores writes-64-asynchronous': 0.1,
-  'ten-x-growth replicas-8-month-6': 0.05,
-  'three-axes sessions': 0.4,
-  'vacuum-monolith base': 4.5,
-  'vacuum-monolith higher-limit': 4,
-  'vacuum-monolith never': 7,
-  'vacuum-monolith unlimited': 5,
-  'vacuum-monolith version-13': 5.5,
-});
+judgeFolder('server');

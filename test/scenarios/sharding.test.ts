@@ -1,3 +1,3 @@
 import { judgeFolder } from './bundled.ts';
 
-judgeFolder('sharding', {});
+judgeFolder('sharding');

@@ -13,7 +13,7 @@ import { plansFor } from '../../src/plans.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { mixtureQuantile } from '../../src/studies/fast/mixture.ts';
 import { buildTwin, runTwin } from '../../src/studies/fast/twin.ts';
-import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
+import { isTurnOf } from '../helpers/sample.ts';
 
 const OPTIONS = { factor: 5, windowTransactions: 1500 };
 
@@ -106,7 +106,7 @@ describe('an estimate agrees with the full run', () => {
     );
   });
 
-  it.runIf(EXHAUSTIVE)(
+  it.runIf(isTurnOf('fast estimate on a schema'))(
     'on an SQL schema in a closed loop with think time',
     async () => {
       const run = runOf(ORDERS, [], { plans: await plansFor(ORDERS) });

@@ -11,7 +11,7 @@ import { CONSISTENCY, conduct, type Found } from '../../src/testing/trial.ts';
 import { model } from '../../src/workers/simulator-model.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
-import { sampleOf } from '../helpers/exhaustive.ts';
+import { sampleOf } from '../helpers/sample.ts';
 
 const scenarios = new URL('../../scenarios', import.meta.url).pathname;
 

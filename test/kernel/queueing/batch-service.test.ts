@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { type Process, Random, Signal, Simulation, Watermark } from '../../../src/kernel/index.ts';
 import { BatchMeans } from '../../helpers/batch-means.ts';
-import { sampleOf } from '../../helpers/exhaustive.ts';
 import { expectClose, expectEstimate, PopulationMeter } from '../../helpers/laws.ts';
+import { sampleOf } from '../../helpers/sample.ts';
 
 const SECOND = 1_000_000_000;
 const MS = 1_000_000;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { sampleOf } from '../../helpers/exhaustive.ts';
 import { expectEstimate } from '../../helpers/laws.ts';
 import { customersFor, OpenQueueRun, shareFor, UNIT } from '../../helpers/queueing.ts';
+import { sampleOf } from '../../helpers/sample.ts';
 
 const TIMEOUT = 120_000;
 

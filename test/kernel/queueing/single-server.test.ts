@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { logNormalOf, type Random } from '../../../src/kernel/index.ts';
-import { sampleOf } from '../../helpers/exhaustive.ts';
 import { expectEstimate } from '../../helpers/laws.ts';
 import { customersFor, OpenQueueRun, shareFor, UNIT } from '../../helpers/queueing.ts';
+import { sampleOf } from '../../helpers/sample.ts';
 
 type Service = (random: Random) => number;
 

@@ -1,8 +1,8 @@
 /** GIN and TOAST in the simulator against PostgreSQL 15, from the statistics a user would give. */
 import { expect, test } from 'vitest';
-import { sampleOf } from '../../helpers/exhaustive.ts';
 import { play } from '../../helpers/planned.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
+import { sampleOf } from '../../helpers/sample.ts';
 import { CASES, type Figures, schemaOf, type WideCase } from './cases.ts';
 
 const postgres = planningServer();

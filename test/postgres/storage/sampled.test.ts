@@ -9,7 +9,7 @@ import { plainStyle } from '../../../src/report/terminal/style.ts';
 import { buildWorld } from '../../../src/run/build/world.ts';
 import { loadScenario } from '../../../src/run/index.ts';
 import { simulate } from '../../../src/run/simulate.ts';
-import { EXHAUSTIVE } from '../../helpers/exhaustive.ts';
+import { isTurnOf } from '../../helpers/sample.ts';
 import { sweptPool } from '../buffers/sweep.ts';
 
 const SETTINGS = { bgwriter_delay: 2e8, bgwriter_lru_maxpages: 100, bgwriter_lru_multiplier: 2 };
@@ -92,7 +92,7 @@ describe('a server with sampled shared buffers, compared with an unsampled one',
     isNear(sampled.utilization, twin.utilization, 0.15);
   });
 
-  test.runIf(EXHAUSTIVE)(
+  test.runIf(isTurnOf('updates with sampled buffers'))(
     'updates: full-page images and pages written by backends and bgwriter are close',
     () => {
       // Backend writes ramp up for 7 s, sooner in a sampled pool, so the run must outlast the ramp.

@@ -1,0 +1,3 @@
+import { judgeFolder } from './bundled.ts';
+
+judgeFolder('course');
