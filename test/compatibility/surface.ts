@@ -22,6 +22,7 @@ export async function surfaceOf(root: string): Promise<Surface> {
     entryPoints: sorted([...Object.keys(manifest.exports), ...Object.keys(manifest.bin)]),
     exports: sorted(await exportsOf(root, manifest, load)),
     commands: sorted(await commandsOf(runProgram)),
+    views: sorted(await viewsOf(runProgram)),
     scenarioKeys: sorted(keysOf(schema, schema, '')),
     bundledScenarios: sorted(
       files.filter((file) => file.endsWith('.yaml')).map((file) => basename(file, '.yaml')),
@@ -34,12 +35,14 @@ export async function surfaceOf(root: string): Promise<Surface> {
 /** Values come from the built modules; types exist only in the source of the entry points. */
 async function exportsOf(root, manifest, load) {
   const names: string[] = [];
-  for (const [entry, target] of Object.entries<{ default?: string }>(manifest.exports)) {
+  for (const [entry, target] of Object.entries<{ default?: string; types: string }>(
+    manifest.exports,
+  )) {
     if (target.default === undefined) continue;
     for (const [name, value] of Object.entries(await load(target.default))) {
       names.push(`${entry} ${typeof value} ${name}`);
     }
-    const path = target.default.replace('dist', 'src').replace(/\.js$/, '.ts');
+    const path = target.types.replace(/dist(\/types)?/, 'src').replace(/\.d\.ts$/, '.ts');
     const source = readFileSync(join(root, path), 'utf8');
     for (const [, allTypes, list] of source.matchAll(/^export (type )?\{([^}]*)\}/gm)) {
       for (const item of list.split(',').map((each) => each.trim())) {
@@ -51,14 +54,22 @@ async function exportsOf(root, manifest, load) {
   return names;
 }
 
+async function outputOf(runProgram, words) {
+  let text = '';
+  const output = { write: (chunk) => (text += chunk), columns: 100 };
+  await runProgram(words, { stdout: output, stderr: output, version: '0' });
+  return text;
+}
+
+/** The views that `pgherd at` lists. */
+async function viewsOf(runProgram) {
+  const listing = await outputOf(runProgram, ['at', 'any.yaml', '0s']);
+  return listing.match(/^\S.*?(?= {2})/gm) ?? [];
+}
+
 /** Commands and their flags, as `--help` lists them. */
 async function commandsOf(runProgram) {
-  const help = async (...words) => {
-    let text = '';
-    const output = { write: (chunk) => (text += chunk), columns: 100 };
-    await runProgram([...words, '--help'], { stdout: output, stderr: output, version: '0' });
-    return text;
-  };
+  const help = (...words) => outputOf(runProgram, [...words, '--help']);
   const flags = (text) =>
     [...text.matchAll(/^ {2}(?:(-\w), )?(--[\w-]+)( <)?/gm)].flatMap(([, short, long, value]) => [
       ...(short ? [short] : []),
