@@ -242,6 +242,8 @@ export interface RunResult extends Warned {
   confidence?: Confidence[];
   /** One entry for each primary that wrote and began no checkpoint. Not in the JSON. */
   writeBack?: WriteBackEstimate[];
+  /** The CPU seconds of the simulation, estimated from counts of its work. Not in the JSON. */
+  work?: number;
   /** Present if a precision was requested. */
   precision?: Precision;
   /** The items that sum to `cost.monthly`; absent in results of earlier versions. */

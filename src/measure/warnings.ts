@@ -32,6 +32,8 @@ export type WarningData =
   | { code: 'late-errors'; sqlstates: readonly string[] }
   | { code: 'missed-expectation'; check: string }
   | { code: 'session-limit'; clients: string; sessions: number }
+  | { code: 'within-noise'; check: string }
+  | { code: 'unconfirmed' }
   | { code: 'few-transactions'; transactions: number }
   | { code: 'burstable-cpu'; instance: string }
   | { code: 'thin-margin'; cpu: number }

@@ -29,6 +29,7 @@ import { confidenceOf } from './confidence.ts';
 import { Driver } from './driver.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
+import { workOf } from './run-time.ts';
 import { Transients } from './transients.ts';
 
 export type { Refused };
@@ -159,6 +160,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     ]),
     ...(confidence.length > 0 ? { confidence } : {}),
     ...(writeBack.length > 0 ? { writeBack } : {}),
+    work: workOf(world),
     ...(precision ? { precision } : {}),
     bill: measured.bill,
     series: measured.series,

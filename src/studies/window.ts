@@ -2,6 +2,8 @@
 import { distributionOf } from '../hardware/presets/laws.ts';
 import { MILLISECOND, type Nanoseconds, toSeconds } from '../kernel/time.ts';
 import { acceptedName, unitOfName } from '../measure/catalog.ts';
+import { read } from '../measure/reading.ts';
+import type { RunResult } from '../measure/result.ts';
 import { type Comparison, metricsOf } from '../scenario/checks/expression.ts';
 import { offersLoad, peakLoad } from '../scenario/offered-load.ts';
 import { writeDuration } from '../scenario/units.ts';
@@ -54,11 +56,20 @@ export function peakChanges(run: Run): Changes {
  * Jobs are delayed by the warm-up, so that they are measured. Other load is left as it is.
  */
 export function windowChanges(run: Run, options: WindowOptions = {}): Changes {
+  return timedWindow(run, windowSeconds(run, options));
+}
+
+/** Returns the measured length of a window. */
+export function windowSeconds(run: Run, options: WindowOptions): number {
   const { transactions = WINDOW_TRANSACTIONS, tps = expectedTps(run) } = options;
   const { duration, warmup } = run.scenario;
   const longest = clamp(toSeconds(duration - warmup), ...LONGEST_SECONDS);
-  const measured = clamp(transactions / tps, SHORTEST_SECONDS, longest);
-  const settling = Math.max(SHORTEST_WARMUP_SECONDS, WARMUP_SHARE * measured);
+  return clamp(transactions / tps, SHORTEST_SECONDS, longest);
+}
+
+/** Like `windowChanges`, for a window that measures the given seconds. */
+export function timedWindow(run: Run, measured: number, longestWarmup = Infinity): Changes {
+  const settling = clamp(WARMUP_SHARE * measured, SHORTEST_WARMUP_SECONDS, longestWarmup);
   const text = (seconds: number) => `${Math.round(1000 * seconds)}ms`;
   const dropped = ['faults', 'observe', 'expect', 'invariants', 'alerts', 'hunt'];
   return {
@@ -70,7 +81,7 @@ export function windowChanges(run: Run, options: WindowOptions = {}): Changes {
 }
 
 /** Returns the changes that make the jobs of a frozen phase start just after `warmup`. */
-export function delayedJobs(run: Run, warmup: Nanoseconds): Changes {
+function delayedJobs(run: Run, warmup: Nanoseconds): Changes {
   const first = warmup + MILLISECOND;
   return changesOf(run, (group) => {
     const { job, count, starts } = group;
@@ -95,6 +106,25 @@ export function scopeOf(check: Comparison): CheckScope {
     (side) => side.kind === 'number' && side.value === 0,
   );
   return names.some(isTotal) && !isAgainstZero ? 'duration' : 'window';
+}
+
+/**
+ * Returns a client group that a check names and that did no work in a run, or null. Such a check is
+ * undecided there, although a count or a longest wait of 0 would meet it.
+ */
+export function idleGroupOf(
+  check: Comparison,
+  { scenario }: Run,
+  result: RunResult,
+): string | null {
+  const names = metricsOf(check).map(({ name }) => name);
+  const idle = [...scenario.workload.clients.keys()].find((group) => {
+    const own = read(result.metrics, `clients.${group}`);
+    const hasWorked =
+      own.exceeds('latency.count') || own.exceeds('errors') || own.exceeds('unfinished');
+    return !hasWorked && names.some((name) => name.startsWith(`clients.${group}.`));
+  });
+  return idle ?? null;
 }
 
 /** Whether a metric is a count or a number of bytes that grows with the length of the run. */

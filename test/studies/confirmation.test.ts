@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { loadScenario, localSimulator } from '../../src/index.ts';
+import { read } from '../../src/measure/reading.ts';
+import {
+  confirmationChanges,
+  coverageOf,
+  isWithinNoise,
+  marginOf,
+} from '../../src/studies/confirmation.ts';
+import { idleGroupOf, windowChanges } from '../../src/studies/window.ts';
+
+const simulator = localSimulator();
+const [run] = loadScenario(`
+duration: 10s
+postgresql: {checkpoint_timeout: 30s}
+servers: {pg1: {}}
+slo: [clients.late.errors == 0, clients.app.errors == 0]
+workload:
+  pgbench: {scale: 1}
+  clients:
+    app: {count: 4, rate: 60/s, run: simple-update}
+    late: {count: 1, rate: {steps: {0s: 0}}, run: simple-update}
+`).runs;
+
+async function sampleOf(changes) {
+  const derived = await simulator.derive(run, changes);
+  if (!derived.ok) throw new Error(JSON.stringify(derived.problems));
+  const [result] = await simulator.simulate([{ run: derived.run, seed: 1 }]);
+  return { run: derived.run, result };
+}
+
+const window = await sampleOf(windowChanges(run, { transactions: 200 }));
+
+test('a confirmation run includes the checkpoint and vacuum that a window misses', async () => {
+  expect(coverageOf(window)).toEqual({ cycleSeconds: 30, hasWholeCycle: false, vacuums: 0 });
+  const long = await sampleOf(confirmationChanges(run, window, { transactions: 400 }));
+  expect(coverageOf(long).hasWholeCycle).toBe(true);
+  expect(coverageOf(long).vacuums).toBeGreaterThan(0);
+  expect(read(long.result.metrics).amount('servers.pg1.checkpoints.timed')).toBeGreaterThan(0);
+});
+
+test('a confirmation run that cannot pay for a cycle keeps to its cost and says so', async () => {
+  const work = 3 * window.result.work;
+  const short = await sampleOf(confirmationChanges(run, window, { transactions: 100, work }));
+  expect(short.result.work).toBeLessThan(2 * work);
+  expect(coverageOf(short).hasWholeCycle).toBe(false);
+});
+
+test('a check on a group that did no work is told from one that is met', () => {
+  expect(window.result.slo.map(({ holds }) => holds)).toEqual([true, true]);
+  const idle = run.scenario.slo.map((check) => idleGroupOf(check, window.run, window.result));
+  expect(idle).toEqual(['late', null]);
+});
+
+test('a margin is within the noise if the seeds differ by more than it', () => {
+  const below10 = (...values) => values.map((left) => ({ left, right: 10, holds: left < 10 }));
+  expect(isWithinNoise(below10(7, 9.5, 8))).toBe(true);
+  expect(isWithinNoise(below10(9.9, 10.1))).toBe(true);
+  expect(isWithinNoise(below10(7, 7.5, 8))).toBe(false);
+  expect(below10(8, 20).map(marginOf)).toEqual([0.2, -0.5]);
+});
