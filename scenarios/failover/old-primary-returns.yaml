@@ -80,7 +80,9 @@ claims:
   - id: C24-rewind
     says: pg_rewind takes a fraction of the time of a full copy
     source: https://github.com/patroni/patroni/issues/3652
-    expect: [servers.pg1.rewind.count == 1, servers.pg1.rewind.time < 30s]
+    expect:
+      - servers.pg1.rewind.count == 1
+      - servers.pg1.rewind.time < 0.5 * variants.reinit.servers.pg1.basebackup.time
   - id: C24-failed
     says: pg_rewind fails if the WAL since the last common checkpoint is gone
     source: https://github.com/patroni/patroni/issues/2118

@@ -84,7 +84,7 @@ variants:
       servers.main.postgresql.enable_partitionwise_join: 'off'
       workload.clients.other.starts: 2999ms
     observe: [transactions.aligned.latency.count > 2]
-    expect: [servers.main.temporary.bytes > 2 * 3089 * 8192]
+    expect: [servers.main.temporary.bytes > 2 * base.servers.main.temporary.bytes]
 
 claims:
   - id: D63

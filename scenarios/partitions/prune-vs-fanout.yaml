@@ -66,5 +66,5 @@ claims:
     says: Planning and execution cost more as the number of partitions grows
     source: common advice
     variant: weeks
-    expect: [transactions.without_key.latency.p50 > 1ms]
+    expect: [transactions.without_key.latency.p50 > base.transactions.without_key.latency.p50]
     by_construction: the model charges for each partition that is planned and scanned

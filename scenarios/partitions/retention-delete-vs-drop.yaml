@@ -65,7 +65,7 @@ variants:
         ALTER TABLE events DETACH PARTITION events_2024_01;
         DROP TABLE events_2024_01;
     expect:
-      - servers.main.wal.bytes < 2MB
+      - servers.main.wal.bytes < base.servers.main.wal.bytes / 4
       - servers.main.tables.events_2024_01.bytes.end == 0
       - transactions.retire.latency.max < 50ms
       - servers.standby.replication.replay_lag.max < 10ms
@@ -75,7 +75,7 @@ variants:
       servers.main.postgresql.autovacuum: 'on'
       servers.main.postgresql.autovacuum_naptime: 1s
       servers.main.postgresql.autovacuum_vacuum_cost_delay: 0
-    expect: [servers.main.wal.bytes > 8MB]
+    expect: [servers.main.wal.bytes > base.servers.main.wal.bytes]
 
 claims:
   - id: D46-delete
@@ -102,8 +102,8 @@ claims:
     variant: autovacuum
     expect: [servers.main.tables.events_2024_01.dead_tuples.end < 0.01 * 100000]
   - id: D210-partition
-    says: Partitioning, step 7 of 9, suffices when the problem is the 8 MB of WAL that DELETE writes
+    says: Partitioning, step 7 of 9, suffices when the problem is the WAL that DELETE writes
     source: common advice
     variant: drop
-    expect: [servers.main.wal.bytes < 8MB / 4]
+    expect: [servers.main.wal.bytes < base.servers.main.wal.bytes / 4]
     by_construction: the model writes no WAL for the rows of a dropped table

@@ -92,7 +92,7 @@ variants:
     observe: [transactions.report.latency.count > 2]
     expect:
       - transactions.report.buffers_hit.min >= 12 * 4762
-      - transactions.report.latency.p50 > 8 * 15ms
+      - transactions.report.latency.p50 > 8 * base.transactions.report.latency.p50
 
 claims:
   - id: D65

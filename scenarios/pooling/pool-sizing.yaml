@@ -76,7 +76,8 @@ claims:
     says: A pool of 500 adds no throughput and moves the queue into the server
     source: common advice
     variant: five-hundred
-    expect: [throughput.tps < 4 / 2ms, servers.main.connections.active > 400]
+    expect: [throughput.tps <= base.throughput.tps, servers.main.connections.active > 400]
+    fact: The queue does move, but throughput rises a little, by 6 % for thirty times the backends
   - id: D129-busy-server
     says: If cl_waiting stays above 0, the server has capacity that a larger pool would use
     source: common advice

@@ -62,7 +62,8 @@ claims:
     says: A pooler keeps the ProcArray small, which helps even if memory is plentiful
     source: common advice
     variant: version-13-pooled
-    expect: [servers.main.procarray.snapshot_time < 1000 * 4ns / 10]
+    expect:
+      - servers.main.procarray.snapshot_time < variants.version-13.servers.main.procarray.snapshot_time / 10
     by_construction:
       the model charges a snapshot for each backend, and the variant sets the pool size
   - id: D118
@@ -79,8 +80,8 @@ claims:
   - id: D119
     says: PgBouncer cuts context switching by a factor of 40
     source: common advice
-    variant: pooled                    # without the pooler, it takes about 8 % of the CPU
-    expect: [servers.main.cpu.switching < 0.025 / 40]
+    variant: pooled
+    expect: [servers.main.cpu.switching < base.servers.main.cpu.switching / 40]
   - id: D120
     says: More than 100 connections overload a server that has no pooler
     source: common advice

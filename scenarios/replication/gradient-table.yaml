@@ -152,7 +152,10 @@ claims:
     says: off is extremely fast, local fast, on medium and remote_apply slow
     source: common advice
     variant: remote-apply
-    expect: [latency.write.p50 > 10.5ms]
+    expect:
+      - variants.off.latency.write.p50 < variants.local.latency.write.p50
+      - variants.local.latency.write.p50 < base.latency.write.p50
+      - base.latency.write.p50 < latency.write.p50
     by_construction: the check restates the round trip of 10 ms and compares no levels
   - id: D98
     says: Zero loss with high availability needs on or a quorum

@@ -136,7 +136,7 @@ variants:
       duration: 12s
     observe: [servers.pg1.wal.bytes > 250MB]
     expect:
-      - servers.pg2.replication.replay_lag.max > 3s
+      - servers.pg2.replication.replay_lag.max > 1.5 * variants.burst.servers.pg2.replication.replay_lag.max
       - servers.pg2.replication.replay_lag.end < 50ms
   narrow-line:
     title: A 20 Mbit/s link between the servers

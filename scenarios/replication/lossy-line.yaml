@@ -51,4 +51,4 @@ variants:
     title: Full-page images are compressed
     set: {postgresql.wal_compression: lz4}
     expect:
-      - servers.replica.replication.replay_lag.max < 20s
+      - servers.replica.replication.replay_lag.max < 0.5 * base.servers.replica.replication.replay_lag.max

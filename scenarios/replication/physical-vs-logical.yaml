@@ -52,14 +52,14 @@ variants:
     title: No subscriber
     set: {logical: null}
     observe: [commits.acknowledged > 1000]
-    expect: [servers.pg1.cpu.utilization < 2.2%]
+    expect: [servers.pg1.cpu.utilization < 0.8 * base.servers.pg1.cpu.utilization]
   other-tables:
     title: Only unpublished tables change
     set: {logical.accounts.tables: pgbench_branches}
     observe: [commits.acknowledged > 1000]
     expect:
       - subscriptions.accounts.delay.count == 0
-      - servers.pg1.cpu.utilization > 2.4%
+      - servers.pg1.cpu.utilization > 1.2 * variants.without.servers.pg1.cpu.utilization
   bulk:
     title: One transaction changes 10,000 rows
     set:

@@ -91,9 +91,9 @@ variants:
           tcp_user_timeout: 100ms
       faults: [{at: 255ms, power_off: replica-3}]
       duration: 600ms
-    expect:                                          # two thirds of 68k
-      - throughput.read > 0.95 * 2 / 3 * 68k
-      - throughput.read < 1.1 * 2 / 3 * 68k
+    expect:
+      - throughput.read > 0.95 * 2 / 3 * variants.three.throughput.read
+      - throughput.read < 1.1 * 2 / 3 * variants.three.throughput.read
       - clients.readers.errors > 0
       - clients.readers.errors < 50
       - outage.read < 10ms
@@ -117,4 +117,4 @@ claims:
     says: Losing one of three replicas costs 33 % of the read capacity, but is not an outage
     source: common advice
     variant: one-of-three-down
-    expect: [throughput.read > 0.95 * 2 / 3 * 68k, outage.read < 10ms]
+    expect: [throughput.read > 0.95 * 2 / 3 * variants.three.throughput.read, outage.read < 10ms]

@@ -51,9 +51,9 @@ variants:
     title: Fifteen replicas
     set: {servers.replica.replicas: 15}
     expect:
-      - throughput.read > 0.95 * 15 * 5600
-      - latency.write.p99 > 4ms
-      - servers.main.cpu.utilization > 0.48
+      - throughput.read > 0.95 * 15 * base.throughput.read
+      - latency.write.p99 > 1.3 * base.latency.write.p99
+      - servers.main.cpu.utilization > 1.2 * base.servers.main.cpu.utilization
 
 sweep:
   servers.replica.replicas: [1, 3, 5, 7, 15]
@@ -71,20 +71,20 @@ claims:
     says: Three to five replicas are best, and returns diminish from five to seven
     source: common advice
     variant: fifteen
-    expect: [throughput.read < 0.8 * 15 * 5600]
+    expect: [throughput.read < 0.8 * 15 * base.throughput.read]
   - id: D88
     says: Every replica replays everything, so more replicas do not help writes and may slow them
     source: common advice
     variant: fifteen
-    expect: [latency.write.p99 > 4ms]
+    expect: [latency.write.p99 > base.latency.write.p99]
   - id: X8
     says: Read throughput grows linearly with the number of replicas
     source: common advice
-    variant: fifteen                   # one replica serves 5,600 reads a second
-    expect: [throughput.read > 0.9 * 15 * 5600]
+    variant: fifteen
+    expect: [throughput.read > 0.9 * 15 * base.throughput.read]
     fact: Fifteen replicas do not show that there is no ceiling; each adds a walsender to the primary
   - id: X8-diminishing
     says: Replicas beyond the seventh add little read throughput
     source: common advice
     variant: fifteen                   # less than half as much as each of the first seven
-    expect: [throughput.read < 7 * 5600 + 8 * 5600 / 2]
+    expect: [throughput.read < (7 + 8 / 2) * base.throughput.read]

@@ -179,7 +179,7 @@ variants:
     observe: [servers.replica.subtrans.hits > 1000]
     expect:
       - waits.LWLock.SubtransSLRU < 1%
-      - clients.readers.throughput.tps > 400k
+      - clients.readers.throughput.tps > 2 * variants.beyond-memory.clients.readers.throughput.tps
 
 claims:
   - id: C32

@@ -40,8 +40,8 @@ variants:
     title: db.r6g.16xlarge, 64 vCPUs and 512 GB
     set: {hardware.db.instance: db.r6g.16xlarge, duration: 0.5s}
     expect:
-      - throughput.tps > 0.85 * 16 * 5k
-      - throughput.tps < 1.15 * 16 * 5k
+      - throughput.tps > 0.85 * 16 * base.throughput.tps
+      - throughput.tps < 1.15 * 16 * base.throughput.tps
       - cost.monthly > 16 * 300
 
 sweep:

@@ -40,7 +40,7 @@ variants:
     title: 8 connections
     set: {workload.clients.app.count: 8}
     observe: [servers.main.cpu.utilization > 0.95]
-    expect: [servers.main.cpu.switching < 0.4, throughput.tps > 35000]
+    expect: [servers.main.cpu.switching < 0.4, throughput.tps > 2 * base.throughput.tps]
   two:
     title: 2 connections
     set: {workload.clients.app.count: 2}

@@ -64,4 +64,4 @@ claims:
     says: With full_page_writes, a shorter checkpoint interval increases the volume of WAL
     source: PostgreSQL 18 manual, section 28.5 WAL Configuration
     variant: longer
-    expect: [servers.main.wal.bytes < 60MB]
+    expect: [servers.main.wal.bytes < base.servers.main.wal.bytes]

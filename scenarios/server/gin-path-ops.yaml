@@ -55,7 +55,7 @@ expect:
 variants:
   path-ops:
     title: jsonb_path_ops
-    expect: [latency.write.p50 < 0.35ms]
+    expect: [latency.write.p50 < base.latency.write.p50]
     set:
       workload.schema: &path-ops |
         CREATE TABLE products (id bigserial PRIMARY KEY, doc jsonb NOT NULL);
@@ -73,7 +73,10 @@ variants:
       workload.clients.readers: {zone: a, count: 4, rate: 2/s, run: has-key, connect: main}
   pending-list:
     title: the default class with fastupdate
-    expect: [latency.write.p50 < 0.25ms, latency.write.max > 10ms, latency.read.p50 > 0.2ms]
+    expect:
+      - latency.write.p50 < 0.6 * base.latency.write.p50
+      - latency.write.max > 10ms
+      - latency.read.p50 > base.latency.read.p50
     set:
       servers.main.postgresql.gin_pending_list_limit: 256kB   # a cleanup within a short run
       workload.schema: |
@@ -85,12 +88,12 @@ claims:
     says: A jsonb_path_ops index is smaller and faster to search than the default one
     source: PostgreSQL 15 manual, section 8.14.4 jsonb Indexing
     variant: path-ops
-    expect:                                      # the base run is above both
-      - servers.main.tables.products.index_bytes.min < 38MB
-      - latency.read.p50 < 0.155ms
+    expect:
+      - servers.main.tables.products.index_bytes.min < base.servers.main.tables.products.index_bytes.min
+      - latency.read.p50 < base.latency.read.p50
     by_construction: the model gives this operator class fewer index entries
   - id: D225-operators
     says: jsonb_path_ops does not support the key-exists operators
     source: PostgreSQL 15 manual, section 70.2 Built-in Operator Classes
     variant: path-ops-key-search
-    expect: [latency.read.p50 > 5 * 1ms]
+    expect: [latency.read.p50 > 5 * variants.key-search.latency.read.p50]

@@ -36,7 +36,10 @@ variants:
   more-clients:
     title: Twice as many clients wait twice as long
     set: {workload.clients.app.count: 64}
-    expect: [throughput.tps > 950, throughput.tps < 1200, latency.write.mean > 50ms]
+    expect:
+      - throughput.tps > 0.9 * base.throughput.tps
+      - throughput.tps < 1.1 * base.throughput.tps
+      - latency.write.mean > 0.9 * 2 * base.latency.write.mean
   synchronous:
     set: {postgresql.synchronous_standby_names: copy}
     expect: [throughput.tps > 250, throughput.tps < 320]
@@ -44,7 +47,7 @@ variants:
     title: 100 branches
     set: {workload.pgbench.scale: 100}
     observe: [waits.Lock.transactionid < 0.3]
-    expect: [throughput.tps > 8000]
+    expect: [throughput.tps > 8 * base.throughput.tps]
 
 claims:
   - id: D1-hot-row

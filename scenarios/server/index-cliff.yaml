@@ -59,7 +59,7 @@ variants:
     title: 100 million rows, an index of 3 GB
     set: {workload.statistics.orders.rows: 100M}
     expect:
-      - latency.write.p99 > 50ms
+      - latency.write.p99 > 10 * base.latency.write.p99
       - waits.IO.DataFileRead > 0.05
       - servers.main.disk.utilization > 0.95
   time-ordered:
@@ -110,9 +110,9 @@ claims:
     variant: outgrown
     expect:
       - servers.main.tables.orders.bytes.min > 1GB
-      - latency.write.p99 > 10 * 5ms
+      - latency.write.p99 > 10 * base.latency.write.p99
   - id: D44-partitions
     says: Partitioning removes the random-read cliff on insert
     source: common advice
     variant: partitioned
-    expect: [latency.write.p99 < 5ms]
+    expect: [latency.write.p99 < variants.outgrown.latency.write.p99 / 10]

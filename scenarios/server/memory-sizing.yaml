@@ -34,8 +34,8 @@ workload:
 observe:
   - waits.IO.DataFileRead > 0.01
 expect:
-  - latency.read.mean > 1.05 * 172us              # the latency at 10 %
-  - latency.read.mean < 1.15 * 172us
+  - latency.read.mean > 1.05 * variants.ten.latency.read.mean
+  - latency.read.mean < 1.15 * variants.ten.latency.read.mean
 variants:
   ten:
     title: shared_buffers of 10 %
@@ -44,15 +44,17 @@ variants:
   forty:
     title: shared_buffers of 40 %
     set: {servers.main.postgresql.shared_buffers: 102MB}
-    expect: [latency.read.mean > 1.05 * 172us, latency.read.mean < 1.2 * 172us]
+    expect:
+      - latency.read.mean > 1.05 * variants.ten.latency.read.mean
+      - latency.read.mean < 1.2 * variants.ten.latency.read.mean
   sixty:
     title: shared_buffers of 60 %
     set: {servers.main.postgresql.shared_buffers: 154MB}
-    expect: [latency.read.mean < 1.15 * 172us]
+    expect: [latency.read.mean < 1.15 * variants.ten.latency.read.mean]
   eighty:
     title: shared_buffers of 80 %
     set: {servers.main.postgresql.shared_buffers: 200MB}
-    expect: [latency.read.mean < 1.05 * 172us]
+    expect: [latency.read.mean < 1.05 * variants.ten.latency.read.mean]
   fits:
     title: 180 MB of tables, at 10 %
     set: {workload.pgbench.scale: 12, servers.main.postgresql.shared_buffers: 26MB, start: null}
@@ -73,4 +75,6 @@ claims:
     says: >-
       25 % of memory is the right size, and no worse than 10 or 60 % (within 15 % of lookup latency)
     source: common advice
-    expect: [latency.read.mean < 1.15 * 168us]
+    expect:
+      - latency.read.mean < 1.15 * variants.ten.latency.read.mean
+      - latency.read.mean < 1.15 * variants.sixty.latency.read.mean

@@ -36,7 +36,7 @@ observe:
   - servers.main.connections.min == 10032
   - servers.main.cpu.utilization > 0.95
 expect:                                # as fast as without idle connections; before 14, less than a third
-  - throughput.tps > 120000
+  - throughput.tps > 0.95 * variants.alone.throughput.tps
   - servers.main.procarray.snapshot_time < 1us
 
 variants:
@@ -49,7 +49,7 @@ variants:
     title: Version 13
     set: {postgresql.version: 13}
     expect:
-      - throughput.tps < 120000 / 3
+      - throughput.tps < variants.before-14-alone.throughput.tps / 3
       - servers.main.procarray.snapshot_time > 10000 * 4.5e-9
   before-14-alone:
     title: Version 13 without idle connections
@@ -61,13 +61,13 @@ variants:
     set: {postgresql.version: 13, workload.clients.idle.count: 1000}
     observe: [servers.main.connections.min == 1032]
     expect:                            # 4.5 us more, and colder caches
-      - throughput.tps < 0.85 * 154000
-      - throughput.tps > 0.7 * 154000
+      - throughput.tps < 0.85 * variants.before-14-alone.throughput.tps
+      - throughput.tps > 0.7 * variants.before-14-alone.throughput.tps
   before-14-few:
     title: Version 13 with 300 idle connections
     set: {postgresql.version: 13, workload.clients.idle.count: 300}
     observe: [servers.main.connections.min == 332]
-    expect: [throughput.tps > 0.85 * 154000]
+    expect: [throughput.tps > 0.85 * variants.before-14-alone.throughput.tps]
 
 claims:
   - id: D114
@@ -85,10 +85,10 @@ claims:
     says: Idle connections do no work but cost throughput
     source: common advice
     variant: before-14
-    expect: [throughput.tps < 120000 / 3]
+    expect: [throughput.tps < variants.before-14-alone.throughput.tps / 3]
     by_construction: the model charges a snapshot for each connection
   - id: X11
     says: Since version 14 idle connections are cheap
     source: A. Freund, Improving Postgres Connection Scalability - Snapshots, 2020
-    expect: [throughput.tps > 120000]
+    expect: [throughput.tps > 0.9 * variants.alone.throughput.tps]
     by_construction: the model makes snapshots cheaper from version 14

@@ -65,4 +65,4 @@ claims:
   - id: pg-docs-checkpoint-timeout
     says: A longer checkpoint_timeout can increase the time that crash recovery needs
     source: PostgreSQL 18 manual, section 19.5.2 Checkpoints
-    expect: [outage.write > 4s]
+    expect: [outage.write > variants.checkpoints.outage.write]

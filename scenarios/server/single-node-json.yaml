@@ -80,8 +80,8 @@ variants:
     set:
       workload.statistics.documents.columns.doc: {width: 20000, stored_width: 7000}
     expect:
-      - servers.main.cpu.utilization > 0.25
-      - latency.write.p50 > 0.6ms
+      - servers.main.cpu.utilization > 4 * base.servers.main.cpu.utilization
+      - latency.write.p50 > 3 * base.latency.write.p50
   ingest:
     title: three loaders commit ten documents at a time
     set:

@@ -72,7 +72,7 @@ variants:
     observe: [servers.main.cpu.utilization < 0.3]
     expect:                                          # a flush in addition to the round trips
       - throughput.tps < 90 / (5 * 0.2ms + 0.3ms)
-      - throughput.tps < 4 * 17500
+      - throughput.tps < 4 * variants.writes.throughput.tps
       - waits.LWLock.WALWrite + waits.IO.WalSync > 0.2
   writes-64-asynchronous:
     title: Short writes on 64 cores with synchronous_commit = off
@@ -99,4 +99,4 @@ claims:
       contention
     source: common advice
     variant: reads-64
-    expect: [throughput.tps > 10 * 4 / 1.18ms, throughput.tps < 12 * 4 / 1.18ms]
+    expect: [throughput.tps > 10 * base.throughput.tps, throughput.tps < 12 * base.throughput.tps]

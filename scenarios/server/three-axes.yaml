@@ -81,7 +81,7 @@ variants:
     title: Persistent connections while the volume is the limit
     set: {workload.clients.app.connection: session}
     observe: [servers.main.disk.utilization > 0.95]
-    expect: [throughput.tps < 600]
+    expect: [throughput.tps < 1.1 * base.throughput.tps]
 
 claims:
   - id: D2

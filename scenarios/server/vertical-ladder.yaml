@@ -54,7 +54,9 @@ variants:
       warmup: 0.3s
       servers.main.hardware: large
     observe: [throughput.tps > 6000]
-    expect: [throughput.tps > 20000, waits.IO.WalSync + waits.LWLock.WALWrite > 0.1]
+    expect:
+      - throughput.tps > 3 * variants.busy-2.throughput.tps
+      - waits.IO.WalSync + waits.LWLock.WALWrite > 0.1
   busy-64:
     title: Maximum write throughput on 64 cores
     set:
@@ -65,7 +67,10 @@ variants:
       servers.main.hardware: large
       hardware.large.cores: 64
     observe: [servers.main.cpu.utilization < 0.1]
-    expect: [throughput.tps < 1.4 * 60 / (5 * 0.2ms + 0.3ms), throughput.tps > 20000]
+    expect:
+      - throughput.tps < 1.4 * 60 / (5 * 0.2ms + 0.3ms)
+      - throughput.tps > 0.9 * variants.busy-16.throughput.tps
+      - throughput.tps < 1.1 * variants.busy-16.throughput.tps
 
 claims:
   - id: D8

@@ -64,7 +64,7 @@ variants:
     observe: [waits.IO.DataFileRead > 0.01]
     expect:
       - latency.read.p50 > 0.1ms + 0.1ms
-      - servers.main.buffers.hit_ratio > 0.7         # as with 600 MB
+      - servers.main.buffers.hit_ratio > 0.95 * variants.os-cache.servers.main.buffers.hit_ratio
   network-volume:
     title: 3 GB on a network volume
     set: {workload.pgbench.scale: 200, hardware.db.disk.read: 1ms}

@@ -84,9 +84,9 @@ variants:
 
 claims:
   - id: D184
-    says: Four workers give nearly four times the throughput of one (160 a second)
+    says: Four workers give nearly four times the throughput of one
     source: common advice
-    expect: [throughput.tps > 3.5 * 160]
+    expect: [throughput.tps > 3.5 * variants.one-worker.throughput.tps]
   - id: D185
     says: Distributing by tenant keeps a tenant's queries on one shard
     source: common advice
@@ -98,7 +98,7 @@ claims:
     variant: by-id
     expect: [sharding.node_skew < 1.1]
   - id: D185-fan-out
-    says: A lookup without the distribution column takes several times the 0.5 ms of one with it
+    says: A lookup without the distribution column takes several times as long as one with it
     source: common advice
     variant: fan-out
-    expect: [transactions.by_id.latency.p50 > 3 * 0.5ms]
+    expect: [transactions.by_id.latency.p50 > 3 * variants.by-id.transactions.by_id.latency.p50]

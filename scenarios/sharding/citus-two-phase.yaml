@@ -97,10 +97,10 @@ variants:
 
 claims:
   - id: D189
-    says: With more than 50 workers, a cross-shard transaction becomes slower than with 4 (6.8 ms)
+    says: With more than 50 workers, a cross-shard transaction becomes slower than with 4
     source: common advice
     variant: sixty-four-workers
-    expect: [transactions.transfer.latency.p50 > 1.1 * 6.8ms]
+    expect: [transactions.transfer.latency.p50 > 1.1 * base.transactions.transfer.latency.p50]
   - id: D189-share
     says: In a large cluster, almost every transaction on two keys pays for two-phase commit
     source: common advice

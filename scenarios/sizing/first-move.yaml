@@ -83,14 +83,14 @@ variants:
       servers.replica: {standby_of: main, replicas: 2}
       routing.app: {balance: round-robin}
       workload.clients.app.connect: routing.app
-    expect: [throughput.tps > 500]
+    expect: [throughput.tps > 2.5 * variants.cpu.throughput.tps]
   cpu-connections:
     title: Raise max_connections and open more
     set:
       hardware.db.profile: *costly
       workload.clients.app: {count: 60, run: read}
       postgresql.max_connections: 500
-    expect: [throughput.tps < 205]
+    expect: [throughput.tps < 1.1 * variants.cpu.throughput.tps]
 
   scan:
     title: '3. One statement is slow'
@@ -99,14 +99,14 @@ variants:
   scan-rewrite:
     title: Read a stored total instead
     set: {workload.clients.app: *scans, workload.clients.app.run: total}
-    expect: [latency.p50 < 1ms]
+    expect: [latency.p50 < variants.scan.latency.p50 / 3]
   scan-replica:
     title: Move it to a replica
     set:
       workload.clients.app: *scans
       servers.replica: {standby_of: main}
       workload.clients.app.connect: replica
-    expect: [latency.p50 > 3ms]
+    expect: [latency.p50 > 0.9 * variants.scan.latency.p50]
 
   disk:
     title: '4. The data does not fit in memory'
@@ -122,7 +122,7 @@ variants:
       hardware.db.disk: *slow
       workload.clients.app: *readers
       hardware.db.memory: 32GB
-    expect: [latency.p50 < 0.4ms]
+    expect: [latency.p50 < variants.disk.latency.p50 / 2]
   disk-cores:
     title: Add cores
     set:
@@ -130,7 +130,7 @@ variants:
       hardware.db.disk: *slow
       workload.clients.app: *readers
       hardware.db.cores: 16
-    expect: [latency.p50 > 0.7ms]
+    expect: [latency.p50 > 0.9 * variants.disk.latency.p50]
 
   locks:
     title: '5. Sessions wait for one row'
@@ -139,7 +139,7 @@ variants:
   locks-spread:
     title: Spread the counter over 100 rows
     set: {workload.clients.app: *counters, workload.variables.rows: 100}
-    expect: [throughput.tps > 500]
+    expect: [throughput.tps > 5 * variants.locks.throughput.tps]
   locks-shard:
     title: Shard the table
     set:
@@ -147,7 +147,7 @@ variants:
       servers.worker: {replicas: 4}
       citus: {coordinator: main, workers: [worker]}
       workload.distribute: {pgbench_accounts: aid}
-    expect: [throughput.tps < 100]
+    expect: [throughput.tps < 1.1 * variants.locks.throughput.tps]
 
   commits:
     title: '6. Commits wait for the disk'
@@ -156,11 +156,11 @@ variants:
   commits-disk:
     title: Use a disk with a faster fsync
     set: {workload.clients.app.run: write}
-    expect: [latency.p50 < 3ms]
+    expect: [latency.p50 < variants.commits.latency.p50 / 2]
   commits-cache:
     title: Add a cache
     set: {workload.clients.app.run: write, hardware.db.disk.fsync: 8ms, cache.redis: {}}
-    expect: [latency.p50 > 8ms]
+    expect: [latency.p50 > 0.9 * variants.commits.latency.p50]
   commits-separated:
     title: Separate storage from compute, so that commits bypass the slow disk
     set:
@@ -174,22 +174,22 @@ claims:
     says: Fixing the SQL comes first, and can make the later steps of the hierarchy unnecessary
     source: common advice
     variant: scan-rewrite
-    expect: [latency.p50 < 3ms / 3]
+    expect: [latency.p50 < variants.scan.latency.p50 / 3]
   - id: D210-memory
     says: Memory comes before replicas; it suffices when the data does not fit
     source: common advice
     variant: disk-memory
-    expect: [latency.p50 < 0.4ms]
+    expect: [latency.p50 < variants.disk.latency.p50 / 2]
   - id: D210-pool
     says: Replicas come before pooling, so they too end refused connections
     source: common advice
     variant: refused-replicas
     expect: [errors == 0]
   - id: D210-replicas
-    says: Replicas, step 5 of 9, suffice to double the reads of a saturated CPU (200 a second)
+    says: Replicas, step 5 of 9, suffice to double the reads of a saturated CPU
     source: common advice
     variant: cpu-replicas
-    expect: [throughput.tps > 2 * 200]
+    expect: [throughput.tps > 2 * variants.cpu.throughput.tps]
   - id: D210-pooling
     says: Pooling, step 6 of 9, suffices when connections are refused
     source: common advice
@@ -199,7 +199,7 @@ claims:
     says: Separating storage from compute, step 8 of 9, suffices to halve commits that wait 8 ms for a disk
     source: common advice
     variant: commits-separated
-    expect: [latency.p50 < 8ms / 2]
+    expect: [latency.p50 < variants.commits.latency.p50 / 2]
     by_construction: the variant slows only a disk that separated storage does not use
   - id: D214
     says: CPU above 80% signals a server that needs scaling
@@ -223,30 +223,30 @@ claims:
     variant: refused-pool
     expect: [errors == 0]
   - id: D215-cpu
-    says: For a CPU saturated by reads (200 a second), it is replicas
+    says: For a CPU saturated by reads, it is replicas
     source: common advice
     variant: cpu-replicas
-    expect: [throughput.tps > 2 * 200]
+    expect: [throughput.tps > 2 * variants.cpu.throughput.tps]
   - id: D215-statement
-    says: For a slow statement (over 3 ms), it is the SQL
+    says: For a slow statement, it is the SQL
     source: common advice
     variant: scan-rewrite
-    expect: [latency.p50 < 1ms]
+    expect: [latency.p50 < variants.scan.latency.p50 / 3]
   - id: D215-disk
-    says: For slow reads from disk (over 0.7 ms), it is memory
+    says: For slow reads from disk, it is memory
     source: common advice
     variant: disk-memory
-    expect: [latency.p50 < 0.4ms]
+    expect: [latency.p50 < variants.disk.latency.p50 / 2]
   - id: D215-locks
-    says: For lock waits (under 100 a second), it is spreading the writes over rows
+    says: For lock waits, it is spreading the writes over rows
     source: common advice
     variant: locks-spread
-    expect: [throughput.tps > 5 * 100]
+    expect: [throughput.tps > 5 * variants.locks.throughput.tps]
   - id: D215-commits
-    says: For slow commits (over 8 ms), it is a faster WAL disk
+    says: For slow commits, it is a faster WAL disk
     source: common advice
     variant: commits-disk
-    expect: [latency.p50 < 3ms]
+    expect: [latency.p50 < variants.commits.latency.p50 / 2]
     by_construction: the variant sets an fsync of 0.3 ms instead of 8 ms
   - id: D216
     says: It is a mistake to answer refused connections with a larger host
@@ -258,23 +258,23 @@ claims:
     says: It is a mistake to answer a saturated CPU with more connections
     source: common advice
     variant: cpu-connections
-    expect: [throughput.tps < 205]
+    expect: [throughput.tps < 1.1 * variants.cpu.throughput.tps]
   - id: D216-replica
     says: It is a mistake to add replicas before fixing a slow statement
     source: common advice
     variant: scan-replica
-    expect: [latency.p50 > 3ms]
+    expect: [latency.p50 > 0.9 * variants.scan.latency.p50]
     by_construction: the variant runs the same statement on the same hardware
   - id: D216-cores
     says: It is a mistake to add cores to a server that waits for its disk
     source: common advice
     variant: disk-cores
-    expect: [latency.p50 > 0.7ms]
+    expect: [latency.p50 > 0.9 * variants.disk.latency.p50]
   - id: D216-shard
     says: It is a mistake to shard before finding the bottleneck
     source: common advice
     variant: locks-shard
-    expect: [throughput.tps < 100]
+    expect: [throughput.tps < 1.1 * variants.locks.throughput.tps]
   - id: D217
     says: A few questions about the metrics tell the causes apart; slow commits show as WAL waits alone
     source: common advice
@@ -290,7 +290,7 @@ claims:
     says: Teams hurt themselves with the wrong step; a cache leaves slow commits slow
     source: common advice
     variant: commits-cache
-    expect: [latency.p50 > 8ms]
+    expect: [latency.p50 > 0.9 * variants.commits.latency.p50]
     by_construction: the variant sets an fsync of 8 ms, and the model's cache serves only reads
   - id: D218-connections
     says: Twice the connections to a saturated server double its latency of 150 ms

@@ -42,14 +42,14 @@ variants:
       servers.replica: {standby_of: main, replicas: 3}
       routing.app: {balance: round-robin}
       workload.clients.app.connect: routing.app
-    expect: [throughput.tps > 1150]
+    expect: [throughput.tps > 0.9 * base.throughput.tps]
   four-writes:
     title: The four servers under writes
     set:
       hardware.db.instance: db.r6g.4xlarge
       servers.replica: {standby_of: main, replicas: 3}
       workload.clients.app.run: write
-    expect: [throughput.tps < 330]
+    expect: [throughput.tps < base.throughput.tps / 4]
   one-crashes:
     title: The large server crashes
     faults+: [{at: 0.5s, crash: main, for: 1min}]
@@ -62,15 +62,17 @@ variants:
 
 claims:
   - id: D219
-    says: Four 4xlarge serve as many reads as one 16xlarge (1,270 a second), within 10%
+    says: Four 4xlarge serve as many reads as one 16xlarge, within 10%
     source: common advice
     variant: four
-    expect: [throughput.tps > 0.9 * 1270]
+    expect: [throughput.tps > 0.9 * base.throughput.tps]
   - id: D219-cost
-    says: Four 4xlarge cost as much as one 16xlarge ($5,256), within 2%
+    says: Four 4xlarge cost as much as one 16xlarge, within 2%
     source: common advice
     variant: four
-    expect: [cost.instances > 0.98 * 5256, cost.instances < 1.02 * 5256]
+    expect:
+      - cost.instances > 0.98 * base.cost.instances
+      - cost.instances < 1.02 * base.cost.instances
     by_construction: the prices are from the model's list
   - id: D219-price
     says: A 16xlarge costs about $7,200 a month
@@ -81,7 +83,7 @@ claims:
     says: They also serve as many writes
     source: common advice
     variant: four-writes
-    expect: [throughput.tps > 0.9 * 1270]
+    expect: [throughput.tps > 0.9 * base.throughput.tps]
   - id: D219-failure
     says: Losing one of the four costs only about a quarter of the throughput
     source: common advice

@@ -65,7 +65,7 @@ variants:
       servers.replica: {hardware: db, standby_of: main, replicas: 4}
       routing.app: {reads: replica}
       workload.clients.app.connect: routing.app
-    expect: [throughput.tps > 4 * 240]
+    expect: [throughput.tps > 4 * base.throughput.tps]
   replicas-reread:
     title: Four standbys, and sessions that read back what they wrote
     set:
@@ -107,36 +107,36 @@ claims:
     says: 'Of the five steps (optimize, pool, replicate, cache, shard), the early ones cost least'
     source: common advice
     variant: pool
-    expect: [cost.monthly < 2 * 200]
+    expect: [cost.monthly < 2 * base.cost.monthly]
     by_construction: the scenario sets the price and the number of hosts
   - id: D211-shard
     says: Sharding, the last of the five steps, costs most
     source: common advice
     variant: citus-8
-    expect: [cost.monthly > 5 * 200]
+    expect: [cost.monthly > 5 * base.cost.monthly]
     by_construction: the scenario sets the price and the number of hosts
   - id: D211-order
-    says: Each step costs more than the one before, so a cache costs more than four replicas ($1,000 in all)
+    says: Each step costs more than the one before, so a cache costs more than four replicas
     source: common advice
     variant: cache
-    expect: [cost.monthly > 1000]
+    expect: [cost.monthly > variants.replicas-4.cost.monthly]
     by_construction: the scenario sets the price and the number of hosts
   - id: D211-early
-    says: An early step is enough, so pooling carries twice the load of 240 a second
+    says: An early step is enough, so pooling carries twice the load of one server
     source: common advice
     variant: pool
-    expect: [throughput.tps > 2 * 240]
+    expect: [throughput.tps > 2 * base.throughput.tps]
     fact: Here replication is the first step that suffices; in first-move, earlier ones sometimes do
   - id: D211-replicate
     says: Replication, the third step, carries twice that load without a cache or shards
     source: common advice
     variant: replicas-4
-    expect: [throughput.tps > 2 * 240]
+    expect: [throughput.tps > 2 * base.throughput.tps]
   - id: D211-cache
-    says: A cache, the fourth step, adds capacity to that of four replicas (1,050 a second)
+    says: A cache, the fourth step, adds capacity to that of four replicas
     source: common advice
     variant: replicas-cache
-    expect: [throughput.tps > 1.1 * 1050]
+    expect: [throughput.tps > 1.1 * variants.replicas-4.throughput.tps]
   - id: D211-effort
     says: The five steps take hours, hours, days, weeks and months of work
     source: common advice
@@ -148,45 +148,49 @@ claims:
     expect: [throughput.write > 1.1 * 250]
     fact: The margin is within the noise of this short run; seeds 1 to 3 give 264 to 300 writes a second
   - id: D212
-    says: From one server (240 a second) to replicas, capacity grows by about an order of magnitude
+    says: From one server to replicas, capacity grows by about an order of magnitude
     source: common advice
     variant: replicas-8
-    expect: [throughput.tps > 8 * 240]
+    expect: [throughput.tps > 8 * base.throughput.tps]
   - id: D212-citus
-    says: From replicas (1,160 a second) to as many Citus workers, it grows by another
+    says: From replicas to as many Citus workers, it grows by another
     source: common advice
     variant: citus-8
-    expect: [throughput.tps > 8 * 1160]
+    expect: [throughput.tps > 8 * variants.replicas-8.throughput.tps]
   - id: D220
     says: Beyond some number of replicas, more add little; twice four give under a quarter more
     source: common advice
     variant: replicas-8
-    expect: [throughput.tps < 1.25 * 1050]
+    expect: [throughput.tps < 1.25 * variants.replicas-4.throughput.tps]
   - id: D220-cache
     says: Beyond that number, a cache serves the reads for less than more replicas
     source: common advice
     variant: cache
-    expect: [throughput.tps > 1050, cost.monthly < 2 * 200]
+    expect:
+      - throughput.tps > variants.replicas-4.throughput.tps
+      - cost.monthly < 2 * base.cost.monthly
   - id: D221
     says: Every phase of a scaling plan adds capacity, including the first, tuning
     source: common advice
     variant: tune
-    expect: [throughput.tps > 1.1 * 240]
+    expect: [throughput.tps > 1.1 * base.throughput.tps]
   - id: D221-pool
     says: The pooling phase adds capacity
     source: common advice
     variant: pool
-    expect: [throughput.tps > 1.1 * 240]
+    expect: [throughput.tps > 1.1 * base.throughput.tps]
   - id: D221-replicas
     says: The replication phase adds capacity
     source: common advice
     variant: replicas-4
-    expect: [throughput.tps > 1.1 * 240]
+    expect: [throughput.tps > 1.1 * base.throughput.tps]
   - id: D224
     says: Replicas unlock read throughput and add replication lag
     source: common advice
     variant: replicas-4
-    expect: [throughput.read > 3 * 0.8 * 240, servers.replica-1.replication.replay_lag.max > 1ms]
+    expect:
+      - throughput.read > 3 * base.throughput.read
+      - servers.replica-1.replication.replay_lag.max > 1ms
   - id: D224-citus
     says: Citus unlocks more writes than one primary's 250 a second, and adds trips to workers
     source: common advice

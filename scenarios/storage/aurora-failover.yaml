@@ -47,7 +47,7 @@ claims:
     says: On shared storage, the time to promote does not depend on the size of the database
     source: common advice
     variant: large
-    expect: [failover.promotion.max < 12.1s]
+    expect: [failover.promotion.max < 1.1 * base.failover.promotion.max]
     by_construction: the model's promotion time is a parameter that ignores size
   - id: D39-instant
     says: When the primary dies, a new one is there almost instantly
