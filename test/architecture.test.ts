@@ -75,10 +75,11 @@ describe('the rules find what they look for', () => {
   test('imports of Node, direct or through a folder that needs it', () => {
     const files = [
       sourceFile('src/studies/a.ts', "import 'node:fs';"),
+      sourceFile('src/studies/b.ts', "import pg from 'pg'; import 'zod';"),
       sourceFile('src/run/a.ts', "import '../sql/planner/cache.ts';"),
       sourceFile('src/sql/planner/a.ts', "import 'node:fs';"),
     ];
-    expect(nodeImports(files)).toHaveLength(2);
+    expect(nodeImports(files)).toHaveLength(3);
   });
 
   test('a cycle, without the files that only lead to it', () => {

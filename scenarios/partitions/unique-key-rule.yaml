@@ -69,5 +69,4 @@ claims:
     source: common advice
     expect:
       - transactions.register.partitions_scanned.mean == 24
-      - transactions.register.latency.p50 > 1ms
-    fact: All 24 partitions are searched, but that takes less than 1 ms
+      - transactions.register.buffers_hit.mean > 24 * 2

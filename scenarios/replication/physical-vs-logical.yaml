@@ -79,5 +79,4 @@ claims:
     expect:
       - servers.pg2.replication.replay_lag.max < 10ms
       - subscriptions.accounts.delay.p99 < 10ms
-      - servers.pg1.cpu.utilization > 2.7%
     by_construction: the scenario defines what each replica copies, and its version

@@ -82,11 +82,13 @@ claims:
     expect:
       - servers.main.xmin_horizon.age.max > 19s
       - servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20
+    by_construction: the model codes that an open snapshot keeps dead tuples
   - id: D112
     says: Fix the timeouts; a bigger instance does not help
     source: common advice
     variant: twice-the-machine
     expect: [servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20]
+    by_construction: the model codes that an open snapshot keeps dead tuples, on any hardware
   - id: pg-docs-idle-in-transaction
     says: An open transaction prevents vacuuming away recently-dead tuples that may be visible only to it
     source: PostgreSQL 18 manual, section 19.11.1, idle_in_transaction_session_timeout

@@ -206,6 +206,7 @@ claims:
     source: common advice
     variant: cpu
     expect: [servers.main.cpu.utilization > 0.8, latency.p50 > 5 * 10ms]
+    by_construction: the variant is built to saturate the CPU
   - id: D214-io
     says: Too little memory shows as a low hit ratio and a saturated disk
     source: common advice

@@ -46,6 +46,7 @@ workload:
     app: {count: 32, run: {read: 80, write: 20}, connect: main}
 
 observe: [latency.count > 100]
+# One core completes at most 1 s / 4 ms = 250 transactions a second.
 expect: [throughput.tps > 220, throughput.tps < 250, cost.instances == 200]
 
 variants:

@@ -1,4 +1,4 @@
-/** The scenario language: turns text into runnable scenarios or a list of problems. */
+/** Loads scenarios with all components: text becomes runnable scenarios or a list of problems. */
 
 export { FAULT_NAMES } from '../components/faults/catalog.ts';
 export { scenarioSchema } from '../components/language.ts';

@@ -1,4 +1,6 @@
 /** `pgherd/testing`: test a topology with fast-check. See README.md in this folder. */
+import '../components/language.ts'; // declares the components' fields of `Scenario`
+
 export {
   arbitraryFaults,
   arbitraryScenario,

@@ -28,6 +28,8 @@ export function upwardImports(files: readonly SourceFile[]): string[] {
   });
 }
 
+/** The libraries that also run in a browser. */
+const PORTABLE = ['immer', 'libpg-query', 're2js', 'seedrandom', 'yaml', 'zod'];
 const NEEDS_NODE = ['platform', 'sql/planner'];
 
 /** Finds the imports that would keep a study from running in a browser. */
@@ -37,7 +39,11 @@ export function nodeImports(files: readonly SourceFile[]): string[] {
     .filter(({ path }) => portable.includes(folderOf(path)!))
     .flatMap((file) =>
       importsOf(file)
-        .filter((target) => target.startsWith('node:') || NEEDS_NODE.includes(folderOf(target)!))
+        .filter((target) =>
+          target.startsWith('src/')
+            ? NEEDS_NODE.includes(folderOf(target)!)
+            : !PORTABLE.includes(target.split('/')[0]),
+        )
         .map((target) => `${file.path} imports ${target}, which needs Node`),
     );
 }

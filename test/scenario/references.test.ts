@@ -44,6 +44,11 @@ describe('loading a check that names a run', () => {
         'one of base, double; did you mean variants.double.errors?',
     ],
     [
+      scenario('', 'slo: [errors <= double.errors]'),
+      'x.yaml:6:17: "double.errors": is not a metric of this scenario; did you mean ' +
+        'variants.double.errors?',
+    ],
+    [
       scenario('', 'slo: [errors <= base.erors]'),
       'x.yaml:6:17: "base.erors": is not a metric of base; did you mean base.errors?',
     ],

@@ -55,10 +55,17 @@ function checkMetrics(
     context.findings.problem(path, 'is not a metric of this scenario', {
       offset,
       what: quoted(name),
-      nearest: verdict.nearest,
+      nearest: asReference(context, name) ?? verdict.nearest,
     });
   }
   checkUnits(context, path, comparison);
+}
+
+/** Returns `variants.NAME.METRIC` for a name that has a variant's name without that prefix. */
+function asReference({ file }: Context, name: string): string | undefined {
+  const rest = name.replace(/^variant\./, '');
+  const isOfVariant = Object.keys(file.variants ?? {}).some((each) => rest.startsWith(`${each}.`));
+  return isOfVariant ? `variants.${rest}` : undefined;
 }
 
 function checkUnits({ findings }: Context, path: Path, comparison: Comparison): void {
