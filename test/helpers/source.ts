@@ -89,7 +89,7 @@ function blanks(text: string): string {
 
 /** What a file imports: modules as written, files of the project as paths from the root. */
 export function importsOf(file: SourceFile): string[] {
-  const pattern = /(?:\bfrom\s+|\bimport\s+|\bimport\(\s*|\bnew URL\(\s*)(['`])([^'`\n]+)\1/g;
+  const pattern = /(?:\b(?:from|import)\s+(?=')|\bimport\(\s*|\bnew URL\(\s*)(['`])([^'`\n]+)\1/g;
   return [...file.uncommented.matchAll(pattern)].map(([, , written]) => {
     const target = written!.replace(/\$\{\w+\}$/, 'ts'); // a worker's file: .js once it is built
     if (!target.startsWith('.')) return target;
