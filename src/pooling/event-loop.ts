@@ -2,6 +2,7 @@
  * The event loop of one pooler process: a first-come, first-served queue of packets for one core,
  * or for as many cores as it has worker threads.
  */
+import { DAEMON } from '../hardware/cores/cores.ts';
 import type { Host } from '../hardware/host.ts';
 import type { Packet } from '../hardware/tcp.ts';
 import {
@@ -91,7 +92,7 @@ export class EventLoop {
       const cost = MESSAGE_COST + this.owed;
       const share = Math.round(cost / threads / host.cpu.pace.speed);
       this.owed = 0;
-      if (this.competes) yield host.cpu.serve(cost);
+      if (this.competes) yield host.cpu.serve(cost, null, 0, DAEMON);
       else {
         host.cpu.occupyAny(cost);
         if (sim.now < handledAt + share) yield sim.holdUntil(handledAt + share);

@@ -7,6 +7,7 @@
  * broken connection ends the transfer. Left out: compression, TLS, parallel processes (as in
  * pgBackRest), and the eviction of other pages from the page cache.
  */
+import { DAEMON } from '../hardware/cores/cores.ts';
 import { connect, Endpoint, LINUX_SOCKET, type Packet } from '../hardware/tcp.ts';
 import { Mailbox, MILLISECOND, type Process, SECOND } from '../kernel/index.ts';
 import type { Instance } from './instance.ts';
@@ -57,7 +58,7 @@ export function* transfer(source: Instance, to: Instance, what: Transfer): Worki
     else {
       const { bytes, isLast } = packet.message!;
       received += bytes;
-      yield host.cpu.serve(Math.round(bytes * RECEIVE_COST));
+      yield host.cpu.serve(Math.round(bytes * RECEIVE_COST), null, 0, DAEMON);
       written = Math.max(written, host.disk.submit('write', bytes));
       if (isLast) break;
     }
@@ -96,7 +97,7 @@ function* sending(source: Instance, endpoint: Endpoint<Piece>, what: Transfer): 
     sent += files;
     const isLast = sent >= what.bytes;
     if (!isLast) ready = read(PIECE_BYTES);
-    yield host.cpu.serve(Math.round(files * SEND_COST), group);
+    yield host.cpu.serve(Math.round(files * SEND_COST), group, 0, DAEMON);
     while (endpoint.roomAt > sim.now) {
       yield endpoint.inbox.receive(Math.min(endpoint.roomAt, sim.now + POLL));
       if (endpoint.inbox.take()?.ending) break;

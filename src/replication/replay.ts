@@ -6,6 +6,7 @@
  * when replay catches up (`wal-source.ts`). The checkpointer receives the replay position for
  * restartpoints.
  */
+import { DAEMON } from '../hardware/cores/cores.ts';
 import { type Nanoseconds, type Process, Watermark } from '../kernel/index.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import { CPU } from '../postgres/waits.ts';
@@ -61,7 +62,7 @@ export class Replay {
         const to = this.pieceEnd(redo, flushed);
         const cost = server.costs.redoWake + this.costUpTo(redo, to);
         time.requestCpu(cost);
-        yield server.host.cpu.serve(cost, server.group);
+        yield server.host.cpu.serve(cost, server.group, 0, DAEMON);
         time.served();
         while (!redo.apply(to)) {
           if (redo.before > this.position.value) this.reach(redo.before);

@@ -10,7 +10,9 @@
  * process starts and restarts it and moves it to the next timeline (`wal-source.ts`). See
  * `feedback.ts` for hot_standby_feedback.
  */
+
 import type { WallClock } from '../hardware/clock.ts';
+import { DAEMON } from '../hardware/cores/cores.ts';
 import { connect, Endpoint, type Packet } from '../hardware/tcp.ts';
 import { Mailbox, type Nanoseconds, type Process, Signal } from '../kernel/index.ts';
 import type { Server } from '../postgres/server.ts';
@@ -80,7 +82,7 @@ export class WalReceiver {
     if (endpoint) this.beginStreaming(endpoint);
     while (endpoint && this.readAll(endpoint) !== 'ended') {
       if (wal.written > wal.flushed.value) {
-        yield host.cpu.serve(costs.walReceiver);
+        yield host.cpu.serve(costs.walReceiver, null, 0, DAEMON);
         this.reply(endpoint, false);
         if (received.beginsFlush()) yield;
         received.endFlush();

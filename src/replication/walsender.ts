@@ -11,7 +11,9 @@
  * Left out: disk reads of old segments, which cost the same as cached ones; the socket buffer,
  * whose contents count as unsent; and clearing lag values on an idle connection.
  */
+
 import type { WallClock } from '../hardware/clock.ts';
+import { DAEMON } from '../hardware/cores/cores.ts';
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
 import { type Mailbox, type Nanoseconds, NEVER, type Process } from '../kernel/index.ts';
 import { formatLsn, type Lsn, WAL_PAGE_BYTES, walFileName } from '../postgres/lsn.ts';
@@ -102,7 +104,7 @@ export class WalSender implements Candidate, SlotOwner {
     for (;;) {
       const packet = this.inbox.take();
       if (packet) {
-        yield server.host.cpu.serve(server.costs.walSenderReply);
+        yield server.host.cpu.serve(server.costs.walSenderReply, null, 0, DAEMON);
         if (!this.handleMessages(packet)) break;
       } else if (this.isTerminated) {
         if (!this.endpoint.isFull) {
@@ -116,7 +118,7 @@ export class WalSender implements Candidate, SlotOwner {
       } else if (this.hasMore) {
         if (this.waitsForRoom()) yield;
         else {
-          yield server.host.cpu.serve(server.costs.walSender);
+          yield server.host.cpu.serve(server.costs.walSender, null, 0, DAEMON);
           if (!this.send()) break;
         }
       } else if (this.sent > 0 && this.branch !== server.wal.branch) this.endTimeline();

@@ -9,7 +9,7 @@ export type Scheduler = (typeof SCHEDULERS)[number];
 /** The number of kinds of CPU burst. Each kind has a separate cache footprint. */
 export const VISIT_KINDS = 7;
 
-/** How a fair scheduler treats a process. */
+/** How a scheduler treats a process. */
 export interface ProcessRole {
   /** Its scheduling weight; 1024 is nice 0. */
   readonly weight: number;
@@ -17,9 +17,17 @@ export interface ProcessRole {
   readonly standsIn: boolean;
   /** The process is a backend, one of many that run the same code. */
   readonly isBackend: boolean;
+  /** The process works off a backlog in many short bursts, between which it does not sleep. */
+  readonly isDaemon: boolean;
 }
 
-export const PROCESS: ProcessRole = { weight: 1024, standsIn: false, isBackend: false };
+export const PROCESS: ProcessRole = {
+  weight: 1024,
+  standsIn: false,
+  isBackend: false,
+  isDaemon: false,
+};
+export const DAEMON: ProcessRole = { ...PROCESS, isDaemon: true };
 export const BACKEND: ProcessRole = { ...PROCESS, isBackend: true };
 export const STAND_IN: ProcessRole = { ...BACKEND, standsIn: true };
 

@@ -3,6 +3,11 @@
  * burst's overheads (`switch-costs.ts`) are added on arrival and its end is computed directly, so
  * it costs one event. A process that continues immediately keeps its core awake.
  *
+ * A daemon that does not sleep keeps its core for a slice (`turn.ts`). The end times of the waiting
+ * bursts are already fixed, so its extra work delays the bursts that arrive next instead. Backends
+ * always queue: their long statements come in short bursts, which shares the cores fairly and lets
+ * short statements pass, as preemption would.
+ *
  * Left out here, but modelled in `eevdf-cores.ts`: core affinity (other work is spread evenly, and
  * a waker is on another core in n - 1 of n cases), a core idling while tasks wait elsewhere,
  * preemption, switches between the slices of a long burst (2 us per 0.75 to 3 ms), backends keeping
@@ -21,6 +26,7 @@ import {
 import type { Cores, ProcessRole } from './cores.ts';
 import { type Pace, REFERENCE_PACE, SMT_GAIN, smtSlowdown } from './pace.ts';
 import { Interruptions, privateRefillOf, refillOf, type SwitchCosts } from './switch-costs.ts';
+import { Turn } from './turn.ts';
 
 /** Fields per process. The first hold others' work at its last burst of each kind, or -1. */
 const FIELDS = 10;
@@ -47,6 +53,8 @@ export class FifoCores extends Processor implements Cores {
   private readonly costs: SwitchCosts;
   private last = new Float64Array(64 * FIELDS).fill(-1);
   private readonly interruptions: Interruptions;
+  /** The daemons' turns by process ID, and null for other processes. */
+  private readonly turns: (Turn | null)[] = [];
 
   constructor(
     sim: Simulation,
@@ -78,11 +86,12 @@ export class FifoCores extends Processor implements Cores {
     role?: ProcessRole,
   ): undefined {
     const isBackend = role?.isBackend === true;
-    if (duration <= this.slice) this.sim.holdUntil(this.visit(duration, kind, isBackend));
-    else {
+    const turn = isBackend ? null : this.turnOf(role);
+    if (duration > this.slice) {
       const lost = this.lost(this.sim.running, duration, kind, isBackend);
       super.serve(this.interruptions.lengthen(duration + lost) + this.startsLater, group);
-    }
+    } else if (turn === null) this.sim.holdUntil(this.visit(duration, kind, isBackend));
+    else this.sim.holdUntil(this.visitInTurn(turn, duration, kind));
   }
 
   serveWhole(duration: Nanoseconds, notBefore: Nanoseconds = 0): undefined {
@@ -117,6 +126,39 @@ export class FifoCores extends Processor implements Cores {
     const whole = this.interruptions.lengthen(service);
     const end = this.occupy(whole, now + this.startsLater);
     this.last[FIELDS * running + OWN]! += whole - service;
+    this.last[FIELDS * running + END] = end;
+    return end;
+  }
+
+  /** The turn of the running process, or null if it has never passed a daemon's role. */
+  private turnOf(role: ProcessRole | undefined): Turn | null {
+    const { sim, turns } = this;
+    const { running } = sim;
+    const turn = running < turns.length ? turns[running]! : null;
+    if (turn !== null && turn.body === sim.bodyOf(running)) return turn;
+    if (role?.isDaemon !== true) return null;
+    while (turns.length <= running) turns.push(null);
+    turns[running] = new Turn(sim.bodyOf(running)!, this, sim.now);
+    return turns[running];
+  }
+
+  /** Schedules an unsliced burst of the running daemon. Returns its end time. */
+  private visitInTurn(turn: Turn, duration: Nanoseconds, kind: number): Nanoseconds {
+    const { running, now } = this.sim;
+    const { busyTime } = this;
+    const keepsCore = turn.keepsCore(now, this.last[FIELDS * running + END] !== now);
+    const end = keepsCore ? this.continueOnCore(duration) : this.visit(duration, kind, false);
+    turn.spend(this.busyTime - busyTime);
+    return end;
+  }
+
+  /** Runs a burst at once, with no switch and warm caches. Returns its end time. */
+  private continueOnCore(duration: Nanoseconds): Nanoseconds {
+    const { running, now } = this.sim;
+    const whole = this.interruptions.lengthen(duration);
+    const wait = this.nextFree - now;
+    const end = this.occupy(whole) - wait;
+    this.last[FIELDS * running + OWN]! += whole;
     this.last[FIELDS * running + END] = end;
     return end;
   }

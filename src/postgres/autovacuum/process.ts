@@ -2,6 +2,7 @@
  * A process that vacuums or analyzes, with its lock owner, ProcArray entry and stop requests. It
  * stops where Postgres checks for interrupts: before each page and during sleeps.
  */
+import { DAEMON } from '../../hardware/cores/cores.ts';
 import { type Nanoseconds, Signal } from '../../kernel/index.ts';
 import type { LockKind, LockOwner } from '../locking/lock-table.ts';
 import type { ProcSession } from '../procarray/session.ts';
@@ -89,7 +90,8 @@ export class MaintenanceProcess {
   /** Spends CPU time. */
   *work(duration: Nanoseconds): Generator<undefined, void, undefined> {
     const { host, group } = this.server;
-    if (duration > 0) yield host.cpu.serve(Math.round(duration), group);
+    const role = this.backend === null ? DAEMON : undefined;
+    if (duration > 0) yield host.cpu.serve(Math.round(duration), group, 0, role);
   }
 
   /** Logs an AccessExclusiveLock, which standbys must also hold until the commit. */

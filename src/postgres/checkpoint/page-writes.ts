@@ -12,6 +12,7 @@
  * would have waited for its lock and then dirtied it again.
  */
 
+import { DAEMON } from '../../hardware/cores/cores.ts';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Nanoseconds, ProcessGroup } from '../../kernel/index.ts';
 import type { Page } from '../buffers/page.ts';
@@ -81,7 +82,7 @@ export class PageWrites {
     const pages = followed * this.oneOf;
     this.written += pages;
     const cost = Math.round(pages * costs.pageWrite);
-    if (cost > 0) yield host.cpu.serve(cost, this.group);
+    if (cost > 0) yield host.cpu.serve(cost, this.group, 0, DAEMON);
     if (this.pending.length >= this.flushAfterPages) yield* this.hint();
   }
 

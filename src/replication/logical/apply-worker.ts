@@ -8,6 +8,7 @@
  * copied are left to their sync workers. A streamed transaction is spooled until it commits.
  * Replies, pings, timeouts and SKIP are modelled; two-phase commit is not.
  */
+import { DAEMON } from '../../hardware/cores/cores.ts';
 import { Interrupt, type Nanoseconds, type Process } from '../../kernel/index.ts';
 import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
 import { BackgroundSession } from '../../postgres/protocol/background-session.ts';
@@ -91,7 +92,7 @@ export class ApplyWorker {
     this.session = new BackgroundSession(server);
     this.applier = new Applier(this.session, subscription);
     try {
-      yield server.host.cpu.serve(server.costs.backendStart, server.group);
+      yield server.host.cpu.serve(server.costs.backendStart, server.group, 0, DAEMON);
       yield* this.session.proc.connect();
       const error = yield* this.work();
       if (error !== null) launcher.failed(subscription, error, role.table !== null);

@@ -8,6 +8,7 @@
  * physical replication. At shutdown it stays until everything is sent and confirmed. Left out:
  * relation and type messages, which are sent once each.
  */
+import { DAEMON } from '../../hardware/cores/cores.ts';
 import type { Endpoint, Packet } from '../../hardware/tcp.ts';
 import {
   Interrupt,
@@ -106,7 +107,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
   *run(): Process {
     const { host, costs, group } = this.owner.server;
     try {
-      yield host.cpu.serve(costs.backendStart, group);
+      yield host.cpu.serve(costs.backendStart, group, 0, DAEMON);
       yield* this.serve();
     } catch (thrown) {
       if (!(thrown instanceof Interrupt)) throw thrown;
