@@ -5,7 +5,7 @@
  */
 import { Arbitrary, type Random, Stream, Value } from 'fast-check';
 import type { PlainFault } from '../run/reschedule.ts';
-import type { Choices } from './choices.ts';
+import { type Choices, onceIn } from './choices.ts';
 import { drawScenario, drawWorkload, runs } from './draw-scenario.ts';
 import { drawSettings, type PlainValues } from './draw-settings.ts';
 import { drawTopology } from './draw-topology.ts';
@@ -13,20 +13,28 @@ import type { Hunt } from './hunt.ts';
 import { simplerSchedules } from './shrink.ts';
 import { simplerValues } from './simpler-values.ts';
 
+/**
+ * Generates a value. fast-check's `bias` is 2 in the first nine runs of a property and grows by one
+ * with each further digit of the run's number. It is undefined if the user asks for no bias.
+ */
+type Draw<T> = (choices: Choices, bias: number | undefined) => T;
+
+const FIRST_BIAS = 2;
+
 /** An arbitrary defined by a generator function and a shrinking function. */
 class Drawn<T> extends Arbitrary<T> {
-  private readonly draw: (choices: Choices) => T;
+  private readonly draw: Draw<T>;
   private readonly simpler: (value: T) => Iterable<T>;
 
-  constructor(draw: (choices: Choices) => T, simpler: (value: T) => Iterable<T>) {
+  constructor(draw: Draw<T>, simpler: (value: T) => Iterable<T>) {
     super();
     this.draw = draw;
     this.simpler = simpler;
   }
 
-  override generate(random: Random): Value<T> {
+  override generate(random: Random, bias: number | undefined): Value<T> {
     const integer = (low: number, high: number) => random.nextInt(low, high);
-    return new Value(this.draw({ integer }), undefined);
+    return new Value(this.draw({ integer }, bias), undefined);
   }
 
   override canShrinkWithoutContext(value: unknown): value is T {
@@ -45,15 +53,25 @@ class Drawn<T> extends Arbitrary<T> {
 
 /**
  * Fault schedules that the scenario is expected to survive, or of the kinds listed under its
- * `hunt`. All faults end within the safety phase.
+ * `hunt`. All faults end within the safety phase. A property's first runs mostly force a failover.
  */
 export function arbitraryFaults(hunt: Hunt): Arbitrary<readonly PlainFault[]> {
-  const draw = (choices: Choices) => hunt.space.draw(choices, hunt.atMost, hunt.safetyPhase);
+  const { space, atMost, safetyPhase } = hunt;
+  const draw: Draw<PlainFault[]> = (choices, bias) =>
+    isAimed(choices, bias)
+      ? space.drawAimed(choices, atMost, safetyPhase)
+      : space.draw(choices, atMost, safetyPhase);
   return new Drawn<readonly PlainFault[]>(draw, function* (faults) {
     for (const trial of simplerSchedules(hunt.with(faults))) {
       if (hunt.subject.read(trial).ok) yield trial.faults;
     }
   });
+}
+
+/** Whether to aim a schedule at a primary: four times in five at first, then once in `bias`. */
+function isAimed(choices: Choices, bias: number | undefined): boolean {
+  if (bias === undefined) return false;
+  return bias <= FIRST_BIAS ? !onceIn(choices, 5) : onceIn(choices, bias);
 }
 
 /** Settings of `postgresql.conf` that the model uses, each within its range. */

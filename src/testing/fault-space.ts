@@ -5,11 +5,13 @@
 import { z } from 'zod';
 import { definitionOf, FAULTS, refusalOf } from '../components/faults/catalog.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
+import { recoveryBound } from '../run/build/recovery-bound.ts';
 import { faultTargetsOf, type PlainFault, reschedule } from '../run/reschedule.ts';
 import type { Fault, FaultKind } from '../scenario/catalog-types.ts';
 import type { HuntedKind, Scenario } from '../scenario/model.ts';
 import { writeDuration } from '../scenario/units.ts';
-import { type Choices, onceIn, oneOf, scaled } from './choices.ts';
+import { aimAtPrimary } from './aim.ts';
+import { type Choices, onceIn, oneOf, scaled, shuffled } from './choices.ts';
 import { drawValue, Names, type ValueSchema } from './draw-value.ts';
 import { everyValue } from './every-value.ts';
 
@@ -58,12 +60,28 @@ export class FaultSpace {
     const faults: { readonly at: number; readonly fault: PlainFault }[] = [];
     for (let i = 0; i < count; i++) {
       const at = this.drawTime(choices, faults.at(-1)?.at ?? null, end);
-      const what = this.drawWhat(choices, oneOf(choices, this.drawn))!;
-      const { for: lasts, ...rest } = what;
-      const span = lasts ? { for: drawSpan(choices, end - at) } : {};
-      faults.push({ at, fault: { at: writeDuration(at), ...rest, ...span } });
+      faults.push({ at, fault: this.drawAt(choices, at, end) });
     }
     return faults.sort((a, b) => a.at - b.at).map(({ fault }) => fault);
+  }
+
+  /**
+   * Like `draw`, but the first fault hits a primary and outlasts the timeouts of a failover. It is
+   * usually of a kind that leaves the primary alive. The other faults start after those timeouts,
+   * so that they cannot prevent the failover.
+   */
+  drawAimed(choices: Choices, atMost: number, end: Nanoseconds): PlainFault[] {
+    const what = this.drawAtPrimary(choices);
+    if (what === null) return this.draw(choices, atMost, end);
+    const last = Math.floor(end / MILLISECOND);
+    const failover = Math.min(last, Math.ceil(recoveryBound(this.scenario) / MILLISECOND));
+    const at = choices.integer(0, (last - failover) >> 1);
+    const span = () => writeDuration(choices.integer(failover, last - at) * MILLISECOND);
+    const first = timed(what, at * MILLISECOND, span);
+    const length = at + failover < last ? choices.integer(0, atMost - 1) : 0;
+    const starts = Array.from({ length }, () => choices.integer(at + failover, last - 1));
+    starts.sort((a, b) => a - b);
+    return [first, ...starts.map((start) => this.drawAt(choices, start * MILLISECOND, end))];
   }
 
   /** Every kind in all its simple forms, without times. `for` is present if it can be undone. */
@@ -87,11 +105,33 @@ export class FaultSpace {
     return choices.integer(Math.floor(before / MILLISECOND), latest) * MILLISECOND;
   }
 
+  /** Draws a fault of any kind that starts at `at` and is over by `end`. */
+  private drawAt(choices: Choices, at: Nanoseconds, end: Nanoseconds): PlainFault {
+    const what = this.drawWhat(choices, oneOf(choices, this.drawn))!;
+    return timed(what, at, () => drawSpan(choices, end - at));
+  }
+
+  /** Draws a fault on a primary, without a start time. Returns null if no kind can hit one. */
+  private drawAtPrimary(choices: Choices): PlainFault | null {
+    const kinds = shuffled(choices, this.drawn);
+    const hiding = onceIn(choices, 4) ? [] : kinds.filter((k) => definitionOf(k).hidesTargets);
+    const aim = (names: readonly string[]) => aimAtPrimary(choices, this.scenario, names);
+    for (const kind of new Set([...hiding, ...kinds])) {
+      const what = this.drawWhat(choices, kind, aim);
+      if (what !== null) return what;
+    }
+    return null;
+  }
+
   /** Draws a fault without a start time, or returns null if none is valid. */
-  private drawWhat(choices: Choices, { kind, shape, names, promised }: Kind): PlainFault | null {
+  private drawWhat(
+    choices: Choices,
+    { kind, shape, names, promised }: Kind,
+    choose = (group: readonly string[]): Names | null => new Names(choices, group),
+  ): PlainFault | null {
     for (let tries = 0; tries < MOST_TRIES; tries++) {
-      const value = drawValue(shape, choices, new Names(choices, oneOf(choices, names)));
-      const form = this.formOf(kind, value, promised);
+      const chosen = choose(oneOf(choices, names));
+      const form = chosen && this.formOf(kind, drawValue(shape, choices, chosen), promised);
       if (form !== null) return form;
     }
     return null;
@@ -114,6 +154,12 @@ export class FaultSpace {
     if (refusalOf(scenario, fault) !== null) return false;
     return !promised || isPromised(fault, scenario.fencing);
   }
+}
+
+/** Gives a fault its start time and, if it can be undone, the duration that `span` draws. */
+function timed(what: PlainFault, at: Nanoseconds, span: () => string): PlainFault {
+  const { for: lasts, ...rest } = what;
+  return { at: writeDuration(at), ...rest, ...(lasts ? { for: span() } : {}) };
 }
 
 /** Draws a duration: usually uniform, to outlast long timeouts, and otherwise log-uniform. */

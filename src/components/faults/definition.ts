@@ -34,6 +34,8 @@ export interface FaultDefinition<Kind extends string, Schema extends z.ZodType, 
   hardware?(fault: Parameters): string;
   /** The fault can target single processes, rather than only hosts or network links. */
   readonly targetsProcesses?: true;
+  /** The fault makes a live target look dead, so only fencing prevents a second primary. */
+  readonly hidesTargets?: true;
   /**
    * What a cluster needs to survive this fault. By default a hunt draws only faults that the
    * cluster is equipped for. Omitted for faults that no cluster is expected to survive, such as

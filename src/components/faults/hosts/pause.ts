@@ -14,6 +14,7 @@ export const pause: FaultDefinition<'pause', typeof targetNames, OnTargets> = {
   resolve: (names, { targets, path }) => ({ targets: targets.read(path, names) }),
   refusal: targetRefusal,
   targetsProcesses: true,
+  hidesTargets: true,
   demands: () => 'outside fencing',
   victims: ({ targets }) => targets,
   begins: ({ targets }) => verb(targets, 'is paused', 'are paused'),

@@ -42,6 +42,7 @@ export const partition: FaultDefinition<'partition', typeof schema, Partition> =
     }
     return { sides };
   },
+  hidesTargets: true,
   demands: () => 'nothing',
   /** All sides but the largest. */
   victims({ sides }) {
