@@ -146,7 +146,7 @@ export class FifoCores extends Processor implements Cores {
   private visitInTurn(turn: Turn, duration: Nanoseconds, kind: number): Nanoseconds {
     const { running, now } = this.sim;
     const { busyTime } = this;
-    const keepsCore = turn.keepsCore(now, this.last[FIELDS * running + END] !== now);
+    const keepsCore = turn.keepsCore(now, duration, this.last[FIELDS * running + END] !== now);
     const end = keepsCore ? this.continueOnCore(duration) : this.visit(duration, kind, false);
     turn.spend(this.busyTime - busyTime);
     return end;

@@ -39,11 +39,11 @@ export class Turn {
    * Until the daemon has waited for a whole slice since it last slept, the cores are not saturated
    * and queueing costs it little, so it queues like any other process.
    */
-  keepsCore(now: Nanoseconds, hasSlept: boolean): boolean {
+  keepsCore(now: Nanoseconds, duration: Nanoseconds, hasSlept: boolean): boolean {
     const wait = this.queue.nextFree - now;
     this.earn(now, wait);
     if (hasSlept) this.waited = 0;
-    if (wait > 0 && this.waited > this.queue.slice && this.credit > 0) return true;
+    if (wait > 0 && this.waited > this.queue.slice && this.credit >= duration) return true;
     this.waited += wait;
     return false;
   }
