@@ -13,6 +13,7 @@ import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 import { collect, wholeNumber } from './option-values.ts';
 import { StatusLine } from './progress.ts';
+import { scenarioWarnings } from './scenario-warnings.ts';
 import { SearchStopped, type SimulatorOptions, simulatorFor } from './simulator.ts';
 import { styleFor } from './terminal.ts';
 
@@ -84,7 +85,8 @@ export async function withSearch(
   const refusals = await Promise.all(tasks.map(({ run }) => scenario.runs[run]!.refusals()));
   if (refusals.flat().length > 0)
     return refuse([...new Set(refusals.flat().map(formatProblem))], io);
-  if (!options.quiet) for (const each of scenario.warnings) warn(io, formatProblem(each));
+  const chosen = tasks.map(({ run }) => scenario.runs[run]!);
+  if (!options.quiet) for (const text of scenarioWarnings(scenario, chosen)) warn(io, text);
   const progress = new SearchProgress(new StatusLine(io.stderr, options.quiet === true));
   const jobs = options.jobs ?? availableParallelism();
   const { derive, simulate } = simulatorFor(source, { jobs, ...progress.hooks() }, io);

@@ -65,7 +65,7 @@ export interface Component<
   /** Names one of its processes in the event log; undefined for any other target. */
   daemonTitle?(target: FaultTarget): string | undefined;
   /** Returns the values of its metrics' placeholders, such as `{pools: ['main']}` for `<pool>`. */
-  metricSubjects?(fields: Fields): MetricSubjects;
+  metricSubjects?(fields: Fields & Pick<Scenario, 'servers'>): MetricSubjects;
   /** Returns the component's event class, if the file uses it. Faults can wait for its events. */
   events?(file: ScenarioFile): (new (trace: Trace) => object) | null;
   /** Returns why the scenario does not measure one of the component's metrics, or null. */
@@ -127,6 +127,8 @@ export interface Endpoint {
   readonly definedAt?: Path;
   /** The target to which writes are passed on, and the key that names it. */
   readonly next?: { readonly target: ConnectTarget; readonly path: Path };
+  /** Set if a fault changes `next` during the run. */
+  readonly isRepointed?: boolean;
   /** The first primary of the only cluster that it leads to, if the file names one. */
   readonly cluster?: string | undefined;
   /** Why the endpoint takes time to lead to a new primary. */

@@ -58,14 +58,18 @@ export function unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Find
     ...[...endpointsOf(run).values()].flatMap(({ next }) => next?.target ?? []),
   ]);
   const used = new Set(targets.flatMap(namesIn));
-  const unused = new Map<string, Path>();
-  const endpoints = [...endpointsOf(base)];
-  for (const [, { definedAt }] of endpoints) if (definedAt) unused.set(definedAt.join(), definedAt);
-  for (const [name, { definedAt = [] }] of endpoints)
-    if (used.has(name)) unused.delete(definedAt.join());
-  return [...unused.values()].map((path) => ({
-    path,
-    why: 'no client connects to it',
-    atKey: true,
-  }));
+  const byKey = new Map<string, { path: Path; names: string[] }>();
+  for (const [name, { definedAt: path }] of endpointsOf(base)) {
+    if (path === undefined) continue;
+    byKey.set(path.join(), { path, names: [...(byKey.get(path.join())?.names ?? []), name] });
+  }
+  const [only, second] = base.workload.clients.keys();
+  const key = `workload.clients.${only === undefined || second ? 'GROUP' : only}.connect`;
+  return [...byKey.values()]
+    .filter(({ names }) => !names.some((name) => used.has(name)))
+    .map(({ path, names }) => ({
+      path,
+      why: `no client connects to it; set \`${key}: ${names[0]}\``,
+      atKey: true,
+    }));
 }

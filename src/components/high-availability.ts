@@ -14,6 +14,7 @@ import {
 } from './managers/catalog.ts';
 import { clusterRefusals, lintClusters } from './managers/clusters.ts';
 import { RESTART_DELAY } from './managers/helpers.ts';
+import { physicalSlots } from './slot-names.ts';
 import { lintStore, resolveStore, type Store, storeSections } from './stores/section.ts';
 
 export interface HaFields extends ManagerFields {
@@ -51,7 +52,13 @@ export const highAvailability: Component<Sections, HaFields> = {
     if (target.kind === 'agent') return `${target.program} on ${target.server}`;
     return MANAGERS.map((each) => each.daemonTitle?.(target)).find((title) => title !== undefined);
   },
-  metricSubjects: ({ store }) => ({ members: store?.members.map(({ name }) => name) ?? [] }),
+  metricSubjects(fields) {
+    const { manager, spec } = managerOf(fields);
+    return {
+      members: fields.store?.members.map(({ name }) => name) ?? [],
+      slots: physicalSlots(fields.servers.values(), manager?.slots?.(spec) ?? null),
+    };
+  },
   freeHosts: (scenario) => managerOf(scenario).spec.machines ?? [],
   lint(scenario, file) {
     const { manager, spec } = managerOf(scenario);

@@ -15,9 +15,11 @@ import { OFFERS, unusedEndpoints } from './endpoints.ts';
 import { definitionOf, FAULT_SCHEMAS, faultWarnings, type ListedFault } from './faults/catalog.ts';
 import { agentTarget, MANAGERS, managerIn, managerOf, serverPrice } from './managers/catalog.ts';
 import { withUnmanaged } from './managers/unmanaged.ts';
+import { pinnedEndpoints } from './pinned-endpoints.ts';
 import { syncNamesWithoutStandby } from './standby-names.ts';
 import { STORAGE_KINDS, STORAGE_SCHEMA } from './storage/catalog.ts';
 import { volumeWarnings } from './storage/lint.ts';
+import { unreachableRates } from './unreachable-rates.ts';
 
 interface WrittenSections {
   /** These sections as written. Kept for programs that read them; pgherd uses the resolved ones. */
@@ -69,8 +71,14 @@ export const catalog: Catalog = {
     return { name: manager.agent, on: (server) => agentTarget(manager, server) };
   },
   events: (file) => COMPONENTS.flatMap((each) => each.events?.(file) ?? []),
-  metricSubjects: (fields) =>
-    Object.assign({}, ...COMPONENTS.map((each) => each.metricSubjects?.(fields))),
+  metricSubjects(fields) {
+    const all: Record<string, string[]> = {};
+    for (const subjects of COMPONENTS.map((each) => each.metricSubjects?.(fields) ?? {})) {
+      for (const [kind, names] of Object.entries(subjects))
+        all[kind] = [...new Set([...(all[kind] ?? []), ...names])];
+    }
+    return all;
+  },
   isPublished: ({ logical, multiPrimary }, table) =>
     multiPrimary !== null ||
     [...logical.values()].some(({ tables }) => tables?.includes(table) ?? true),
@@ -80,6 +88,8 @@ export const catalog: Catalog = {
   lint: (scenario, file) => [
     ...withCode('likely-mistake', syncNamesWithoutStandby(scenario)),
     ...withCode('likely-mistake', faultWarnings(scenario)),
+    ...withCode('pinned-endpoint', pinnedEndpoints(scenario)),
+    ...withCode('unreachable-rate', unreachableRates(scenario)),
     ...withCode('model-limit', volumeWarnings(scenario)),
     ...COMPONENTS.flatMap((each) => each.lint?.(scenario, file) ?? []),
   ],

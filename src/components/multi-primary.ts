@@ -58,6 +58,12 @@ export const multiPrimary: Component<
   },
   refusals,
   extendsServers: true,
+  metricSubjects({ multiPrimary: spec }) {
+    const members = spec?.servers ?? [];
+    const slotsOn = (from: string) =>
+      members.flatMap((to) => (to === from ? [] : slotName(from, to)));
+    return { slots: members.flatMap(slotsOn) };
+  },
   build,
   events: (file) => (file.multi_primary ? MeshEvents : null),
   whyUnmeasured: (metric, scenario) =>
@@ -102,6 +108,10 @@ const OPTIONS = {
   copiesData: false,
 } as const;
 
+function slotName(publisher: string, subscriber: string): string {
+  return `${publisher}_${subscriber}`.toLowerCase().replace(/\W/g, '_');
+}
+
 function build(site: Site, { multiPrimary: spec }: Scenario): Built {
   if (spec === null) return {};
   const instances = spec.servers.map((each) => site.cluster.instances.get(each)!);
@@ -122,8 +132,7 @@ function build(site: Site, { multiPrimary: spec }: Scenario): Built {
     const publisher = nodes[from.position]!;
     const source = { hosts: [publisher], wantsPrimary: false, connectTimeout: NEVER };
     for (const to of mesh.members.filter((each) => each !== from)) {
-      const slot = `${from.server.name}_${to.server.name}`.toLowerCase().replace(/\W/g, '_');
-      const options = { ...OPTIONS, name: slot };
+      const options = { ...OPTIONS, name: slotName(from.server.name, to.server.name) };
       const subscription = subscriptionTo(publication, options, to.server, index++);
       subscription.resolver = new MeshResolver(mesh, from, to);
       beginSubscribed(subscription, nodes[to.position]!.launcher, source, publisher.logicalSlots);

@@ -110,7 +110,13 @@ export const pgbouncer: Component<
     describe: (scenario) =>
       [...scenario.pgbouncer].map(([name, spec]) => [
         name,
-        { reconnectCauses: reconnectCauses(spec), ...describePooler('pgbouncer', spec) },
+        {
+          reconnectCauses: reconnectCauses(spec),
+          isRepointed: scenario.faults.some(
+            (each) => each.kind === 'pooler_command' && each.pool === name && each.server !== null,
+          ),
+          ...describePooler('pgbouncer', spec),
+        },
       ]),
   },
   daemons: (fields) => poolerDaemons('pgbouncer', fields.pgbouncer),

@@ -53,6 +53,7 @@ export const shards: Component<
     describe: (scenario) => (scenario.shards ? [['router', { definedAt: ['shards'] }]] : []),
   },
   events: (file) => (file.shards ? ShardingEvents : null),
+  metricSubjects: (fields) => ({ shard_nodes: fields.shards?.nodes ?? [] }),
   whyUnmeasured: (metric, scenario) =>
     /^(resharding|shards)\./.test(metric) && scenario.shards === null
       ? 'the scenario has no `shards` section'

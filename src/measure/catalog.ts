@@ -124,6 +124,8 @@ const PLACEHOLDERS: NonNullable<MetricFamily['placeholders']> = Object.assign(
 /** One part of a name pattern, between dots. */
 export class Segment {
   readonly text: string;
+  /** The name of a placeholder, such as `server`; undefined for a word or a choice. */
+  readonly placeholder: string | undefined;
   /** A placeholder's key in `MetricSubjects`; undefined for a word or a choice. */
   private readonly plural: string | undefined;
   private readonly allowed: readonly string[] | RegExp;
@@ -134,6 +136,7 @@ export class Segment {
     const [, choice, rest] = /^\{(.*)\}(.*)$/.exec(text) ?? [];
     const words = choice?.split(',').map((word) => word + rest) ?? [text];
     this.allowed = placeholder ? (PLACEHOLDERS[placeholder] ?? /./) : words;
+    this.placeholder = placeholder;
     this.plural = placeholder?.replace(/s?$/, 's');
   }
 

@@ -10,6 +10,8 @@ export type ScenarioWarningCode =
   | 'approximated-sql'
   | 'model-limit'
   | 'likely-mistake'
+  | 'pinned-endpoint'
+  | 'unreachable-rate'
   | 'outside-run'
   | 'not-sold'
   | 'unmeasured-metric'

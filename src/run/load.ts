@@ -8,11 +8,16 @@ import {
   type ScenarioDocument,
 } from '../scenario/document/document.ts';
 import { readYaml } from '../scenario/document/yaml.ts';
-import { unusedThroughout } from '../scenario/lint/lint.ts';
 import { unmeasuredMetrics } from '../scenario/lint/metrics.ts';
+import { unusedDefinitions } from '../scenario/lint/unused.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { inTextOrder, normalize } from '../scenario/normalize.ts';
-import { locateWarning, type Problem, type ScenarioWarning } from '../scenario/problem.ts';
+import {
+  locateWarning,
+  type Problem,
+  type ScenarioWarning,
+  type WarningFinding,
+} from '../scenario/problem.ts';
 import type { ResolveOptions } from '../scenario/resolve/context.ts';
 import { expandRuns, type Run } from '../scenario/variants.ts';
 
@@ -64,11 +69,11 @@ export function loadScenario(given: string, options: LoadOptions = {}): Loaded {
   return loadDocument(documentOf(file, text, yaml.source), options);
 }
 
-/** Adds a warning for each metric that the run's checks name and the run does not measure. */
-function withMetricWarnings(run: Run, runs: readonly Run[]): Run {
+/** Returns a warning for each metric that the run's checks name and the run does not measure. */
+function metricWarnings(run: Run, runs: readonly Run[]): WarningFinding[] {
   const scenarioOf = (variant: string | null) =>
     (variant === null ? run : runs.find((each) => each.variant === variant)!).scenario;
-  const checked = [
+  return [
     ...unmeasuredMetrics(scenarioOf, ['observe'], run.observe, catalog),
     ...unmeasuredMetrics(scenarioOf, ['slo'], run.scenario.slo, catalog),
     ...unmeasuredMetrics(
@@ -78,7 +83,10 @@ function withMetricWarnings(run: Run, runs: readonly Run[]): Run {
       catalog,
     ),
   ];
-  const added = checked.map((each) => locateWarning(run.locate, each));
+}
+
+function withWarnings(run: Run, findings: readonly WarningFinding[]): Run {
+  const added = findings.map((each) => locateWarning(run.locate, each));
   return { ...run, warnings: [...run.warnings, ...added] };
 }
 
@@ -94,12 +102,11 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
   if (!runs.ok) return runs;
   const problems = referenceProblems(runs.runs, pipeline);
   if (problems.length > 0) return { ok: false, problems: inTextOrder(problems) };
-  const scenarios = runs.runs.map((run) => run.scenario);
-  const unused = unusedThroughout(base.scenario, scenarios, catalog).map((each) =>
-    locateWarning(base.locate, each),
+  const unused = unusedDefinitions(runs.runs, catalog);
+  const [first, ...others] = runs.runs.map((run, i) =>
+    withWarnings(run, [...unused[i]!, ...metricWarnings(run, runs.runs)]),
   );
-  const [first, ...others] = runs.runs.map((run) => withMetricWarnings(run, runs.runs));
-  const warnings = inTextOrder([...base.warnings, ...unused, ...first!.warnings]);
+  const warnings = inTextOrder([...base.warnings, ...first!.warnings]);
   const { scenario } = base;
   const linked = linkRuns([{ ...first!, warnings }, ...others]);
   return { ok: true, scenario, runs: linked, document, warnings };

@@ -50,7 +50,7 @@ export interface Catalog {
   /** Returns the event classes of the components that the file uses. */
   events(file: ScenarioFile): readonly (new (trace: Trace) => object)[];
   /** Returns the values of the placeholders in the components' metrics. */
-  metricSubjects(fields: ComponentFields): MetricSubjects;
+  metricSubjects(fields: ComponentFields & Pick<Scenario, 'servers'>): MetricSubjects;
 
   /** Whether logical replication carries a table's changes to another server. */
   isPublished(fields: ComponentFields, table: string): boolean;

@@ -16,6 +16,9 @@ import {
   statement,
 } from './script.ts';
 
+/** The number of statements in each built-in script. */
+export const BUILTIN_STATEMENTS = { 'tpcb-like': 7, 'simple-update': 5, 'select-only': 1 } as const;
+
 /** Tuple sizes, with a 23-byte header plus null bitmap or padding, aligned to 8 bytes. */
 const ACCOUNTS_TUPLE = 24 + 4 + 4 + 4 + 85; // char(84) with its length byte
 const BRANCHES_TUPLE = 24 + 4 + 4;
@@ -81,7 +84,7 @@ export function builtinScript(
     builtin === 'select-only'
       ? new SelectOnly(client, scale)
       : new TpcB(client, scale, builtin === 'tpcb-like');
-  const statements = { 'tpcb-like': 7, 'simple-update': 5, 'select-only': 1 }[builtin];
+  const statements = BUILTIN_STATEMENTS[builtin];
   return { name, index, writes: builtin !== 'select-only', statements, execution };
 }
 

@@ -1,9 +1,9 @@
 import { shortNames } from '../../report/terminal/tables.ts';
-import { formatProblem, listed, problemText } from '../../scenario/problem.ts';
-import type { LoadedScenario } from '../../workers/model.ts';
+import { formatProblem } from '../../scenario/problem.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
+import { scenarioWarnings } from '../scenario-warnings.ts';
 import { estimateLines } from './check-estimate.ts';
 
 const MOST_NAMES = 8;
@@ -30,20 +30,6 @@ export async function checkCommand(
   return status;
 }
 
-/** Returns each warning that the base does not have once, with the runs that have it. */
-function variantWarnings({ runs, warnings: ofBase }: LoadedScenario): string[] {
-  const known = new Set(ofBase.map(problemText));
-  const variantsOf = new Map<string, string[]>();
-  for (const { variant, warnings = [] } of runs) {
-    for (const warning of warnings.filter((each) => !known.has(problemText(each)))) {
-      const text = formatProblem(warning);
-      if (!variantsOf.has(text)) variantsOf.set(text, []);
-      variantsOf.get(text)!.push(variant);
-    }
-  }
-  return [...variantsOf].map(([text, names]) => `${text} (in ${listed(shortNames(names), 3)})`);
-}
-
 async function checkOne(
   file: string,
   set: readonly string[],
@@ -60,9 +46,8 @@ async function checkOne(
     for (const problem of loaded.problems) io.stderr.write(`${formatProblem(problem)}\n`);
     return false;
   }
-  const { runs, warnings } = loaded.scenario;
-  for (const warning of warnings) io.stderr.write(`warning: ${formatProblem(warning)}\n`);
-  for (const warning of variantWarnings(loaded.scenario)) io.stderr.write(`warning: ${warning}\n`);
+  const { runs } = loaded.scenario;
+  for (const text of scenarioWarnings(loaded.scenario, runs)) io.stderr.write(`warning: ${text}\n`);
   const refusals = new Set<string>(); // report an error shared by several runs once
   for (const run of runs) {
     for (const problem of await run.refusals()) refusals.add(formatProblem(problem));

@@ -1,8 +1,10 @@
 /** A Citus cluster: a coordinator that runs statements on the shards of its workers. */
 
+import { connectionsForAll } from '../../postgres/guc/modelled-settings.ts';
 import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
-import type { WarningFinding } from '../../scenario/problem.ts';
+import { mostSessions } from '../../scenario/offered-load.ts';
+import { listed, type WarningFinding } from '../../scenario/problem.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { ShardingEvents } from '../../sharding/events.ts';
 import type { Component } from '../component.ts';
@@ -20,6 +22,7 @@ export const citus: Component<typeof sections, { readonly citus: CitusSpec | nul
   resolve: (resolving) => ({ citus: resolveCitus(resolving) }),
   events: (file) => (file.citus === undefined ? null : ShardingEvents),
   layout: citusLayout,
+  metricSubjects: ({ citus: spec }) => ({ shard_nodes: spec?.workers ?? [] }),
   whyUnmeasured: (metric, { citus: spec }) =>
     spec === null && metric.startsWith('citus.') ? 'the scenario has no citus section' : null,
   lint,
@@ -30,7 +33,8 @@ export const citus: Component<typeof sections, { readonly citus: CitusSpec | nul
 
 const INDEX_BUILD = /\bcreate\s+(?:unique\s+)?index\b/i;
 
-function lint({ citus: spec, servers, workload }: Scenario, file: ScenarioFile): WarningFinding[] {
+function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
+  const { citus: spec, servers, workload } = scenario;
   if (spec === null) return [];
   const findings = ignoredKeys(file, { 'citus.version': NO_EFFECT });
   if (spec.settings.shardCount < spec.initialWorkers) {
@@ -70,7 +74,29 @@ function lint({ citus: spec, servers, workload }: Scenario, file: ScenarioFile):
       atKey: true,
     });
   }
-  return findings;
+  return [...findings, ...crowdedWorkers(scenario, spec)];
+}
+
+/** Each session on the coordinator caches connections to a worker, up to the shared pool's size. */
+function crowdedWorkers(scenario: Scenario, spec: CitusSpec): WarningFinding[] {
+  const { servers, workload } = scenario;
+  const { sharedPoolSize, cachedConnections } = spec.settings;
+  const coordinator = servers.get(spec.coordinator)!.settings;
+  const groups = [...workload.clients.values()].filter(
+    ({ connect, connection }) =>
+      connection === 'session' && serversOf(connect).includes(spec.coordinator),
+  );
+  const sessions = Math.min(mostSessions(scenario, groups), connectionsForAll(coordinator));
+  const wanted = Math.min(sessions, sharedPoolSize || coordinator.max_connections);
+  const slotsOf = (worker: string) => connectionsForAll(servers.get(worker)!.settings);
+  const crowded = spec.workers.filter((worker) => slotsOf(worker) < wanted);
+  if (crowded.length === 0 || cachedConnections === 0) return [];
+  const least = Math.min(...crowded.map(slotsOf));
+  const why =
+    `the coordinator keeps up to ${wanted} connections to each worker, but max_connections of ` +
+    `${listed(crowded, 4)} allows only ${least}; raise it, or set citus.max_shared_pool_size to ` +
+    `${least}`;
+  return [{ code: 'likely-mistake', path: ['citus', 'workers'], why, atKey: true }];
 }
 
 /** Returns the servers that a target names directly. */

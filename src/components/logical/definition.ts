@@ -1,8 +1,6 @@
 /** Logical replication: publications, each with its subscriptions. */
 
 import { NEVER } from '../../kernel/time.ts';
-import { familyOf } from '../../measure/catalog.ts';
-import { subscriptionFamily } from '../../measure/metrics/replication/subscriptions.ts';
 import { LogicalEvents } from '../../replication/logical/events.ts';
 import { syncObstacle } from '../../replication/logical/slot-sync.ts';
 import type { Resolving } from '../../scenario/catalog.ts';
@@ -13,7 +11,7 @@ import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import type { Component } from '../component.ts';
 import { resolveEach } from '../helpers.ts';
 import { managerIn } from '../managers/catalog.ts';
-import { build } from './build.ts';
+import { build, subscriptionName } from './build.ts';
 import { logicalFindings } from './refusals.ts';
 import { sections } from './section.ts';
 import type { LogicalSpec } from './spec.ts';
@@ -35,8 +33,12 @@ export const logical: Component<
   extendsServers: true,
   build,
   events: (file) => (Object.keys(file.logical ?? {}).length > 0 ? LogicalEvents : null),
-  whyUnmeasured: (metric, { logical: { size } }) =>
-    size === 0 && familyOf(metric) === subscriptionFamily ? 'it has no `logical` section' : null,
+  metricSubjects({ logical: specs }) {
+    const names = [...specs.values()].flatMap((spec) =>
+      spec.subscribers.map((subscriber) => subscriptionName(spec, subscriber)),
+    );
+    return { subscriptions: names, slots: names };
+  },
 };
 
 type LogicalFile = NonNullable<ScenarioFile['logical']>[string];

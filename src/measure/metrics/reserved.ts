@@ -52,7 +52,7 @@ export const RESERVED_NAMES: readonly MetricName[] = [
       distribution('procarray'),
       distribution('procarray.{running,size}'),
       distribution('replication.bytes', 'bytes'),
-      distribution('slots.<any_slot>.retained_bytes', 'bytes'),
+      distribution('slots.<slot>.retained_bytes', 'bytes'),
       number('waits.CPU', 'fraction'),
       number('waits.<type>.<label>', 'fraction'),
     ],
@@ -65,7 +65,6 @@ export const RESERVED_NAMES: readonly MetricName[] = [
 
 /** The syntax of the placeholders that only reserved names have. */
 export const RESERVED_PLACEHOLDERS = {
-  any_slot: /^[\w-]+$/,
   label: /^[A-Za-z][\w-]*$/,
   cause: /^[a-z_]+$/,
 };

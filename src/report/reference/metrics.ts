@@ -1,5 +1,6 @@
 import { definitionOf, FAMILIES, METRICS } from '../../measure/catalog.ts';
 import { type MetricDefinition, SUFFIXES } from '../../measure/family.ts';
+import { SUBJECT_KINDS } from '../../measure/subjects.ts';
 import { byTopic, type Entry, type Listing, sentence } from './listing.ts';
 
 const SCOPES = [
@@ -52,6 +53,9 @@ export function metricListing(): Listing {
         'transaction or client group.',
       `A distribution needs one of the suffixes ${suffixes('distribution')}. A gauge is a value ` +
         `over time and needs one of ${suffixes('gauge')}. Example: \`latency.write.p99 < 20ms\`.`,
+      `A check may name only objects that the scenario has. ${Object.entries(SUBJECT_KINDS)
+        .map(([placeholder, { naming }]) => `\`<${placeholder}>\` is ${naming}.`)
+        .join(' ')}`,
     ],
     resolve(term) {
       const definition = definitionOf(term) ?? definitionOf(`${term}.mean`);

@@ -1,7 +1,7 @@
 import { managerOf } from '../../components/managers/catalog.ts';
 import type { SlotPolicy } from '../../components/managers/manager.ts';
+import { physicalSlotOf } from '../../components/slot-names.ts';
 import { isNofailover } from '../../ha/patroni/cluster.ts';
-import { slotNameOf } from '../../ha/patroni/member-slots.ts';
 import type { ReplicationSlots } from '../../postgres/wal/slots.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
@@ -24,9 +24,10 @@ function createClusterSlots(
   policy: SlotPolicy | null,
   instances: ReadonlyMap<string, Instance>,
 ): void {
-  for (const { name, slot, standbyOf, primary, tags } of servers.values()) {
+  for (const server of servers.values()) {
+    const { name, standbyOf, primary, tags } = server;
     const instance = instances.get(name)!;
-    if (slot || policy) instance.primarySlotName ??= (policy?.nameOf ?? slotNameOf)(name);
+    instance.primarySlotName ??= physicalSlotOf(server, policy);
     const { primarySlotName } = instance;
     if (policy && (tags.nostream || (standbyOf === null && !policy.includesPrimary))) continue;
     if (primarySlotName === null) continue;

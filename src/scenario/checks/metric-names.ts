@@ -8,6 +8,8 @@ import {
   type Segment,
 } from '../../measure/catalog.ts';
 import { SUFFIXES } from '../../measure/family.ts';
+import { SUBJECT_KINDS } from '../../measure/subjects.ts';
+import { listed } from '../problem.ts';
 import type { MetricVerdict } from '../resolve/context.ts';
 import { nearest } from '../suggest.ts';
 import { guessesFor } from './metric-synonyms.ts';
@@ -24,12 +26,38 @@ export interface MetricScope extends MetricSubjects {
 
 /** Checks whether a metric can exist in a scenario, and otherwise suggests the closest name. */
 export function knownMetric(name: string, scope: MetricScope): MetricVerdict {
-  if (acceptedName(name, scope) !== null) return { known: true };
+  if ([name, ofOwningTable(name)].some((each) => acceptedName(each, scope))) return { known: true };
   const guess = guessesFor(name, scope.servers).find((each) => isMeasured(each, scope));
   if (guess !== undefined) return { known: false, nearest: guess };
   const candidates = candidatesFor(name, scope);
   const longer = candidates.find((each) => each.startsWith(`${name}.`));
-  return { known: false, nearest: nearest(name, candidates) ?? longer };
+  const why = unknownSubject(name, scope);
+  return { known: false, nearest: nearest(name, candidates) ?? longer, ...(why && { why }) };
+}
+
+/** Replaces a TOAST table or a compressed chunk in a metric's name by the table that owns it. */
+function ofOwningTable(name: string): string {
+  return name.replace(/(?<=\.tables\.)(?:pg_toast_)?(\w+?)(?:_compressed)?(?=\.)/, '$1');
+}
+
+/** Describes the object that a well-formed metric names and the scenario lacks; null if none. */
+function unknownSubject(name: string, scope: MetricScope): string | null {
+  const parts = name.split('.');
+  for (const { metric, segments } of ACCEPTED) {
+    const wrong = segments.findIndex((segment, i) => !segment.allows(parts[i] ?? '', scope));
+    const segment = segments[wrong];
+    const kind = SUBJECT_KINDS[segment?.placeholder ?? ''];
+    const names = segment?.values(scope);
+    if (kind === undefined || names === undefined) continue;
+    const isWellFormed =
+      parts.length <= segments.length + (metric.kind === 'number' ? 0 : 1) &&
+      segments.every((each, i) => i === wrong || each.allows(parts[i] ?? '', {}));
+    if (!isWellFormed || wrong >= parts.length) continue;
+    const quoted = listed(names.map((each) => `"${each}"`));
+    const others = names.length > 1 ? `there are ${quoted}` : `there is ${quoted || 'none'}`;
+    return `no ${kind.noun} "${parts[wrong]}"; ${others}`;
+  }
+  return null;
 }
 
 /** Instantiates each name pattern as close to a misspelled name as possible. */

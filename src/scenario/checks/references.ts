@@ -82,7 +82,7 @@ function whyUnknown(
   if (verdict.known) return null;
   const prefix = name.slice(0, -metric.length);
   return {
-    why: `is not a metric of ${variant}`,
+    why: `is not a metric of ${variant}${verdict.why ? `: ${verdict.why}` : ''}`,
     nearest: verdict.nearest && prefix + verdict.nearest,
   };
 }

@@ -52,7 +52,7 @@ function checkMetrics(
     if (scope === null || splitReference(name).variant !== null) continue;
     const verdict = isKnown(name, scope);
     if (verdict.known) continue;
-    context.findings.problem(path, 'is not a metric of this scenario', {
+    context.findings.problem(path, verdict.why ?? 'is not a metric of this scenario', {
       offset,
       what: quoted(name),
       nearest: asReference(context, name) ?? verdict.nearest,
@@ -159,6 +159,7 @@ function checkGauges(context: Context, path: Path, when: Comparison, scope: Metr
     if (verdict.known && familyOfGauge(name)) continue;
     const hint = verdict.known ? undefined : verdict.nearest?.replace(/\.\w+$/, '');
     const why =
+      (verdict.known ? undefined : verdict.why) ??
       'has no instantaneous value; an alert needs a gauge, named without a suffix such as .max';
     context.findings.problem(path, why, { offset, what: quoted(name), nearest: hint });
   }

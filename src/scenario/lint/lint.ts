@@ -46,35 +46,6 @@ function unroutedRereads({ workload }: Scenario): WarningFinding[] {
     }));
 }
 
-/** Finds definitions that none of the file's runs uses. */
-export function unusedThroughout(
-  base: Scenario,
-  runs: readonly Scenario[],
-  catalog: Catalog,
-): WarningFinding[] {
-  const machines = new Set(runs.flatMap((run) => machinesOf(run, catalog)));
-  const transactions = new Set(
-    runs.flatMap(({ workload }) =>
-      [...workload.clients.values()].flatMap((group) => group.run.map((each) => each.transaction)),
-    ),
-  );
-  const unused = (path: string[], names: Iterable<string>, used: Set<string>, why: string) =>
-    [...names]
-      .filter((name) => !used.has(name))
-      .map((name) => ({ path: [...path, name], why, atKey: true }));
-  const scripts = base.workload.transactions.keys();
-  return withCode('unused-definition', [
-    ...unused(['hardware'], base.hardware.keys(), machines, 'nothing runs on it'),
-    ...unused(['workload', 'transactions'], scripts, transactions, 'no client group runs it'),
-    ...catalog.unusedEndpoints(base, runs),
-  ]);
-}
-
-function machinesOf({ hosts, faults }: Scenario, catalog: Catalog): string[] {
-  const resized = faults.flatMap((fault) => catalog.hardwareOf(fault) ?? []);
-  return [...[...hosts.values()].map((host) => host.machine.name), ...resized];
-}
-
 /** A running server keeps up to max_wal_size of WAL segments, written or recycled. */
 function disksFullOfWal({ servers, hosts }: Scenario): Finding[] {
   return [...servers.values()].flatMap(({ name, group, host, settings, storage }) => {

@@ -109,20 +109,6 @@ function kindOf(spec: TransactionSpec | undefined): 'read' | 'write' | null {
   return /(^|;)\s*(insert|update|delete|merge)\b/im.test(spec.script) ? 'write' : null;
 }
 
-const PGBENCH_TABLE = /^pgbench_(accounts|branches|tellers|history)$/;
-
-const noSuchTable: Rule = (name, { workload: { schema, plans, partitions } }) => {
-  const table = subjectOf(name, 'table')?.replace(/^pg_toast_(?=.)/, '');
-  if (table === undefined) return null;
-  const mayExist =
-    schema === null
-      ? PGBENCH_TABLE.test(table)
-      : plans === null ||
-        plans.catalog.tables.some((each) => each.name === table) ||
-        [...partitions.keys()].some((parent) => table.startsWith(parent));
-  return mayExist ? null : `there is no table ${table}`;
-};
-
 const noSuchWait: Rule = (name, { postgresVersion }) => {
   if (familyOf(name) !== waitFamily) return null;
   const names = WAIT_EVENTS.map((event) => `waits.${waitEventName(event, postgresVersion)}`);
@@ -150,7 +136,6 @@ const RULES: readonly Rule[] = [
   noRereads,
   noPrice,
   noSuchTransactions,
-  noSuchTable,
   notSharded,
   (name, scenario, catalog) => catalog.whyUnmeasured(name, scenario),
   noSuchWait,

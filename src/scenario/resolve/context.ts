@@ -40,7 +40,12 @@ export type FileText =
 /** Whether a metric exists and, if not, the closest name that does. */
 export type MetricVerdict =
   | { readonly known: true }
-  | { readonly known: false; readonly nearest?: string | undefined };
+  | {
+      readonly known: false;
+      readonly nearest?: string | undefined;
+      /** Set if only the name of an object is wrong: says so, and lists the names that exist. */
+      readonly why?: string | undefined;
+    };
 
 /** A context for one run of the resolver. */
 export function contextOf(file: ScenarioFile, options: PipelineOptions): Context {

@@ -1,5 +1,6 @@
 import { NEVER, SECOND } from '../../kernel/time.ts';
 import { type ArchiveTarget, ORDINARY_ARCHIVE } from '../../postgres/wal/archive.ts';
+import { TABLES } from '../../sql/script/pgbench/tables.ts';
 import { REREAD } from '../../workload/reread.ts';
 import type { Catalog } from '../catalog.ts';
 import type { ComponentFields } from '../catalog-types.ts';
@@ -109,12 +110,13 @@ function resolveArchive({ archive }: ScenarioFile): ArchiveTarget | null {
 
 /** Returns the names that may appear in a scenario's metrics. */
 export function metricScope(
-  topology: ComponentFields & Pick<Scenario, 'servers' | 'workload'>,
+  topology: ComponentFields & Pick<Scenario, 'servers' | 'workload' | 'network'>,
   alerts: readonly string[],
   catalog: Catalog,
 ): MetricScope {
   const { servers, workload } = topology;
   const rereads = [...workload.clients.values()].some(({ reread }) => reread > 0);
+  const tables = tableNames(workload);
   return {
     servers: [...servers.keys()],
     transactions: [...workload.transactions.keys(), ...(rereads ? [REREAD] : [])],
@@ -122,8 +124,16 @@ export function metricScope(
     alerts,
     pools: [],
     members: [],
+    zones: [...topology.network.zones.keys()],
+    ...(tables && { tables }),
     ...catalog.metricSubjects(topology),
   };
+}
+
+/** Returns the names of the tables and partitions; null until Postgres has read the schema. */
+function tableNames({ schema, plans }: Scenario['workload']): string[] | null {
+  if (schema === null) return TABLES.map(({ relation }) => relation.name);
+  return plans?.catalog.tables.map(({ name }) => name) ?? null;
 }
 
 function judgementOf(context: Context, named: Named, scope: MetricScope) {

@@ -1,0 +1,52 @@
+/** Warns about poolers and routers that would stay with a former primary after a failover. */
+import type { Scenario } from '../scenario/model.ts';
+import type { Finding } from '../scenario/problem.ts';
+import type { Endpoint } from './component.ts';
+import { clientTargets, endpointsOf, endpointsUsed, namesIn } from './endpoints.ts';
+import { managerOf } from './managers/catalog.ts';
+
+/** Returns the only server to which an endpoint passes writes; null if it has a choice. */
+function pinnedServer(endpoint: Endpoint | undefined): string | null {
+  const target = endpoint?.next?.target;
+  if (endpoint?.isRepointed || target === undefined) return null;
+  if (target.kind === 'hosts' && target.hosts.length === 1) return target.hosts[0]!;
+  return target.kind === 'server' ? target.server : null;
+}
+
+/** Whether the server is a primary that an HA manager or a fault can replace with a standby. */
+function canFailOver(scenario: Scenario, name: string): boolean {
+  const { servers, faults } = scenario;
+  const hasStandby = [...servers.values()].some((each) => each.standbyOf && each.primary === name);
+  if (!hasStandby) return false;
+  const isManaged = managerOf(scenario).manager !== undefined && !servers.get(name)!.isUnmanaged;
+  return isManaged || faults.some(({ kind }) => kind === 'promote');
+}
+
+/**
+ * Returns a finding for each endpoint in use that is pinned to a primary that can fail over. One of
+ * several hosts in a list, such as a pooler per server behind a proxy, is meant to be pinned.
+ */
+export function pinnedEndpoints(scenario: Scenario): Finding[] {
+  const endpoints = endpointsOf(scenario);
+  const ofClients = clientTargets(scenario);
+  const used = [...endpointsUsed(scenario, ofClients)];
+  const targets = [
+    ...ofClients,
+    ...used.flatMap((name) => endpoints.get(name)?.next?.target ?? []),
+  ];
+  const withoutAlternative = targets
+    .map(namesIn)
+    .filter((names) => new Set(names.map((name) => pinnedServer(endpoints.get(name)))).size === 1);
+  const [follower] = [...endpoints].find(([, each]) => each.routingCause && !each.next) ?? [];
+  const remedy = follower
+    ? `name ${follower} instead`
+    : 'add `haproxy`, `dns` or `vip` and name that instead';
+  return [...new Set(withoutAlternative.flat())].flatMap((name) => {
+    const server = pinnedServer(endpoints.get(name));
+    if (server === null || !canFailOver(scenario, server)) return [];
+    const why =
+      `keeps ${name} on ${server} after a failover, so its clients cannot write to the new ` +
+      `primary; ${remedy}`;
+    return [{ path: endpoints.get(name)!.next!.path, why }];
+  });
+}
