@@ -65,6 +65,12 @@ export class Keyspace {
     return this.entries.length;
   }
 
+  /** Like `size`, but removes nothing, so that measuring does not change the order of eviction. */
+  get liveCount(): number {
+    const oldest = this.clock.now - (this.limits.ttl ?? NEVER);
+    return this.entries.reduce((count, { storedAt }) => count + Number(storedAt > oldest), 0);
+  }
+
   /** Returns the row's value and marks it as used; null for a miss. */
   get(row: RowId): Value | null {
     this.expire();

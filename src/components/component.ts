@@ -54,6 +54,8 @@ export interface Component<
   /** Returns how the component divides the tables among servers, if the file uses it. */
   layout?(context: Context, servers: Servers): DataLayout | undefined;
   readonly endpoints?: Endpoints<Offered>;
+  /** Returns the targets to which its own processes connect as clients. */
+  connectsTo?(scenario: Scenario): readonly ConnectTarget[];
   /** Returns the processes that faults can name. */
   daemons?(fields: Fields): readonly DaemonSpec[];
   /** Bills the hosts of its `daemons` under this category, unless a server runs there. */
@@ -135,6 +137,8 @@ export interface Endpoint {
   readonly routingCause?: Cause;
   /** Set if the endpoint moves to a new primary while connections stay with the old one. */
   readonly leavesConnections?: true;
+  /** For a proxy that keeps its connections to a dead host: why, and the settings that end them. */
+  readonly deadConnections?: Cause | undefined;
   /** For a proxy: why its clients take time to reconnect, to a new primary or to the same one. */
   readonly reconnectCauses?: { readonly failover: Cause; readonly restart: Cause };
 }

@@ -55,6 +55,7 @@ export function clientTargets({ workload }: Scenario): ConnectTarget[] {
 export function unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Finding[] {
   const targets = runs.flatMap((run) => [
     ...clientTargets(run),
+    ...COMPONENTS.flatMap((each) => each.connectsTo?.(run) ?? []),
     ...[...endpointsOf(run).values()].flatMap(({ next }) => next?.target ?? []),
   ]);
   const used = new Set(targets.flatMap(namesIn));

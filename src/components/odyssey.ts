@@ -125,7 +125,11 @@ export const odyssey: Component<
     describe: (scenario) =>
       [...scenario.odyssey].map(([name, spec]) => {
         const reconnectCauses = { failover: STALE_CONNECTIONS, restart: STALE_CONNECTIONS };
-        return [name, { reconnectCauses, ...describePooler('odyssey', spec) }];
+        const deadConnections = {
+          why: 'Odyssey uses its server connections until they fail',
+          instead: [],
+        };
+        return [name, { reconnectCauses, deadConnections, ...describePooler('odyssey', spec) }];
       }),
   },
   daemons: (fields) => poolerDaemons('odyssey', fields.odyssey),

@@ -112,6 +112,7 @@ export const pgbouncer: Component<
         name,
         {
           reconnectCauses: reconnectCauses(spec),
+          deadConnections: deadConnections(spec),
           isRepointed: scenario.faults.some(
             (each) => each.kind === 'pooler_command' && each.pool === name && each.server !== null,
           ),
@@ -183,12 +184,9 @@ function build(site: Site, scenario: Scenario): Built {
 }
 
 /** Explains the time from the server's return until PgBouncer serves its clients again. */
-function reconnectCauses({
-  name,
-  model,
-  target,
-}: Pooler): NonNullable<Endpoint['reconnectCauses']> {
-  const { loginRetry, connectTimeout, dnsTtl, socket } = model;
+function reconnectCauses(spec: Pooler): NonNullable<Endpoint['reconnectCauses']> {
+  const { name, model, target } = spec;
+  const { loginRetry, connectTimeout, dnsTtl } = model;
   const key = (setting: string) => `pgbouncer.${name}.${setting}`;
   const restart: Cause = {
     why:
@@ -198,7 +196,7 @@ function reconnectCauses({
   };
   const isDns = target.kind === 'dns';
   const isFixed = target.kind === 'server';
-  const keepsDeadConnections = socket.userTimeout === 0 && target.kind !== 'haproxy';
+  const keepsDeadConnections = deadConnections(spec) !== undefined;
   const why = [
     `${restart.why}, and waits for an unreachable host for server_connect_timeout ` +
       `(${writeDuration(connectTimeout)})`,
@@ -215,4 +213,11 @@ function reconnectCauses({
   const withTimeout = [...instead.flat(), `${key('tcp_user_timeout')}=3s`];
   const failover = { why, instead: keepsDeadConnections ? [...instead, withTimeout] : instead };
   return { failover, restart };
+}
+
+/** Behind HAProxy, the connection that dies is the proxy's. */
+function deadConnections({ name, model, target }: Pooler): Cause | undefined {
+  if (model.socket.userTimeout > 0 || target.kind === 'haproxy') return undefined;
+  const why = `without tcp_user_timeout, PgBouncer ${name} waits on it until TCP gives up`;
+  return { why, instead: [[`pgbouncer.${name}.tcp_user_timeout=3s`]] };
 }

@@ -44,6 +44,8 @@ export function pinnedEndpoints(scenario: Scenario): Finding[] {
   return [...new Set(withoutAlternative.flat())].flatMap((name) => {
     const server = pinnedServer(endpoints.get(name));
     if (server === null || !canFailOver(scenario, server)) return [];
+    // A route of the application names the primary by default, which matters only after a fault.
+    if (!endpoints.get(name)!.reconnectCauses && scenario.faults.length === 0) return [];
     const why =
       `keeps ${name} on ${server} after a failover, so its clients cannot write to the new ` +
       `primary; ${remedy}`;

@@ -92,6 +92,10 @@ const BURST_TIME = 1800 * SECOND;
 
 /** A serial transmitter: a network card or a bandwidth-limited path. */
 class Line {
+  readonly bitsPerSecond: number;
+  readonly burstBitsPerSecond: number;
+  /** Everything that has been queued so far. */
+  sentBits = 0;
   /** Nanoseconds per byte at the burst rate, and at the baseline rate. */
   private readonly perByte: number;
   private readonly perByteAtLast: number;
@@ -102,6 +106,8 @@ class Line {
   private paidAt: Nanoseconds = 0;
 
   constructor(bitsPerSecond: number, burstBitsPerSecond = bitsPerSecond) {
+    this.bitsPerSecond = bitsPerSecond;
+    this.burstBitsPerSecond = burstBitsPerSecond;
     this.perByte = (8 * SECOND) / burstBitsPerSecond;
     this.perByteAtLast = (8 * SECOND) / bitsPerSecond;
     const times = burstBitsPerSecond > bitsPerSecond ? burstBitsPerSecond / bitsPerSecond : 1;
@@ -121,6 +127,7 @@ class Line {
 
   /** Queues a message at `instant`. Returns the time at which its last byte has left. */
   transmit(bytes: number, instant: Nanoseconds): Nanoseconds {
+    this.sentBits += 8 * bytes;
     const start = this.freeAt > instant ? this.freeAt : instant;
     this.freeAt = start + Math.round(bytes * this.perByte);
     if (this.credit > 0) {
@@ -146,6 +153,9 @@ export class Path {
   meanDelay: Nanoseconds = 0;
   /** The bytes sent while the path was open, with packet headers. */
   wireBytes = 0;
+  /** The time that sending has taken at the path's lowest bandwidth limit, if it has one. */
+  busyTime: Nanoseconds = 0;
+  private bitsPerSecond = UNLIMITED;
   private isLossless = true;
   private degradations: { readonly how: Degradation; readonly line: Line | null }[] = [];
   private readonly conditions: PathConditions;
@@ -176,7 +186,9 @@ export class Path {
     const unlimited = !this.line && this.from.nicBitsPerSecond === UNLIMITED;
     this.isFree = this.open && this.isLossless && unlimited && degradations.length === 0;
     this.meanDelay = this.conditions.delay.mean;
+    this.bitsPerSecond = this.conditions.bitsPerSecond;
     for (const { how } of degradations) {
+      this.bitsPerSecond = Math.min(this.bitsPerSecond, how.bitsPerSecond ?? UNLIMITED);
       this.meanDelay = this.meanDelay * how.factor + (how.delay?.mean ?? 0);
     }
   }
@@ -218,6 +230,7 @@ export class Path {
     if (this.open) this.count(bytes);
     const stays = this.from.machine === this.to.machine;
     let leaves = stays ? this.sim.now : this.card.transmit(bytes, this.sim.now);
+    if (this.bitsPerSecond < UNLIMITED) this.busyTime += (8 * SECOND * bytes) / this.bitsPerSecond;
     if (this.line) leaves = this.line.transmit(bytes, leaves);
     for (const { line } of this.degradations) if (line) leaves = line.transmit(bytes, leaves);
     return leaves;

@@ -91,6 +91,11 @@ export class Endpoint<M> {
     return this.closed || this.lost;
   }
 
+  /** Whether the peer has lost the connection without this end having noticed. */
+  get isHalfOpen(): boolean {
+    return !this.gone && this.peer.lost;
+  }
+
   /** Hands the connection to the reader of another inbox, with the packets that are under way. */
   moveTo(inbox: Mailbox<Packet<M>>): void {
     const before = this.inbox;

@@ -36,6 +36,7 @@ import { proxysqlFamily } from './metrics/routing/proxysql.ts';
 import { readerEndpointFamily } from './metrics/routing/reader-endpoints.ts';
 import { activityFamily } from './metrics/server/activity.ts';
 import { multixactFamily } from './metrics/server/multixacts.ts';
+import { networkFamily } from './metrics/server/network.ts';
 import { openTransactionFamily } from './metrics/server/open-transactions.ts';
 import { procArrayFamily } from './metrics/server/procarray.ts';
 import { serverFamily } from './metrics/server/servers.ts';
@@ -71,6 +72,7 @@ export const FAMILIES: readonly MetricFamily[] = [
   patroniFamily,
   storeFamily,
   serverFamily,
+  networkFamily,
   storageFamily,
   procArrayFamily,
   tableFamily,

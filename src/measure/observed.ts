@@ -45,6 +45,24 @@ export interface ObservedHost {
   onReachabilityChange(listener: (reachable: boolean) => void): void;
 }
 
+export interface ObservedPath {
+  readonly from: ObservedHost & { readonly zone: string };
+  readonly to: ObservedHost & { readonly zone: string };
+  /** The time that sending has taken; 0 if the path's bandwidth is not limited. */
+  readonly busyTime: Nanoseconds;
+}
+
+export interface ObservedNetwork {
+  /** Returns the network card of the host's machine, which its containers share. */
+  cardOf(host: ObservedHost): {
+    readonly bitsPerSecond: number;
+    readonly burstBitsPerSecond: number;
+    readonly sentBits: number;
+    creditBits(now: Nanoseconds): number;
+  };
+  usedPaths(): readonly ObservedPath[];
+}
+
 export interface ObservedTable {
   readonly definition: {
     readonly name: string;
@@ -192,6 +210,8 @@ export interface ObservedServer {
   readonly slots: ObservedSlots;
   readonly lockWaits: number;
   readonly deadlocks: number;
+  /** Connections rejected at max_connections. */
+  readonly refusedConnections?: number;
   readonly locks: { readonly owners: Iterable<ObservedLockOwner> };
   readonly backends: Iterable<ObservedBackend>;
 }
@@ -280,6 +300,7 @@ export interface Observed {
   /** By index. */
   readonly transactions: readonly Pick<Script, 'name' | 'index' | 'writes'>[];
   readonly hosts: readonly ObservedHost[];
+  readonly network?: ObservedNetwork;
   /** Names and addresses that clients connect to. */
   readonly addresses: readonly ObservedAddress[];
   /** Returns the writes that were accepted on behalf of Postgres, to be committed later. */

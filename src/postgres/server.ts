@@ -130,6 +130,8 @@ export class Server implements Listener<WireMessage> {
   /** Waits for heavyweight locks, and deadlocks found, since the beginning of the run. */
   lockWaits = 0;
   deadlocks = 0;
+  /** Connections rejected at max_connections since the beginning of the run. */
+  refusedConnections = 0;
   /** Called after each WAL flush to wake the walsenders. */
   onWalFlush: () => void = () => {};
   /** The WAL position that queries on this server can see. */
@@ -374,6 +376,7 @@ export class Server implements Listener<WireMessage> {
     const refusal = connectionRejection(this);
     if (!refusal) this.fork(endpoint);
     else {
+      if (refusal.sqlstate === '53300') this.refusedConnections++;
       endpoint.send(refusal, RESULT_BYTES);
       endpoint.close();
       this.endpoints.delete(endpoint);

@@ -7,6 +7,8 @@ import type { RunResult } from '../measure/result.ts';
 const SHORTEST_STALL = 1;
 /** It must also last this many median service times, or it is just a slow transaction. */
 const TIMES_USUAL = 3;
+/** A group's downtime is shown if it is this many times that of all clients. */
+const CLEARLY_LONGER = 1.05;
 
 /** Whether a fault was injected or a server changed its role. */
 export function isDisrupted({ events, outages }: RunResult): boolean {
@@ -27,8 +29,27 @@ function isOrdinaryGap(metrics: Metrics, name: string): boolean {
   if (gap < SHORTEST_STALL) return true;
   if (all.exceeds('errors')) return false;
   const ofGroups = all.all(`clients.<clients>.${name}`);
-  const isSlow = ({ subject, value }: Match) =>
-    value < SHORTEST_STALL ||
-    all.exceeds(`clients.${subject}.latency.service.p50`, value / TIMES_USUAL);
-  return ofGroups.length > 0 && ofGroups.every(isSlow);
+  return ofGroups.length > 0 && ofGroups.every((each) => isSlowTransaction(metrics, each));
+}
+
+function isSlowTransaction(metrics: Metrics, { subject, value }: Match): boolean {
+  const usual = `clients.${subject}.latency.service.p50`;
+  return value < SHORTEST_STALL || read(metrics).exceeds(usual, value / TIMES_USUAL);
+}
+
+/**
+ * Returns the client group with the longest downtime, if that is clearly longer than the downtime
+ * of all clients, which ends with the first success of any group. Otherwise returns null.
+ */
+export function worstGroup({ metrics }: RunResult, operation: 'read' | 'write'): Match | null {
+  const ofAll = read(metrics).value(`outage.${operation}`);
+  // A single transaction, whether it is still open or has failed, is not an outage.
+  const isRepeated = ({ subject }: Match) =>
+    ['latency.count', 'errors', 'unfinished'].some((name) =>
+      read(metrics).exceeds(`clients.${subject}.${name}`, 1),
+    );
+  const worst = read(metrics)
+    .ranked(`clients.<clients>.outage.${operation}`)
+    .find((each) => !isSlowTransaction(metrics, each) && isRepeated(each));
+  return worst && ofAll !== null && worst.value > ofAll * CLEARLY_LONGER ? worst : null;
 }

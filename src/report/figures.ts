@@ -23,6 +23,8 @@ export const DERIVED = {
   poolWait: 'highest.pool_wait',
   poolUtilization: 'highest.pool_utilization',
   poolCpu: 'highest.pool.cpu.utilization',
+  writeDowntime: 'highest.write_downtime',
+  readDowntime: 'highest.read_downtime',
   busiest: 'busiest.utilization',
 } as const;
 
@@ -32,9 +34,17 @@ const DERIVED_UNITS: ReadonlyMap<string, Unit> = new Map([
   [DERIVED.lag, 'seconds'],
   [DERIVED.subscriptionLag, 'seconds'],
   [DERIVED.poolWait, 'seconds'],
+  [DERIVED.writeDowntime, 'seconds'],
+  [DERIVED.readDowntime, 'seconds'],
   [DERIVED.poolUtilization, 'fraction'],
   [DERIVED.poolCpu, 'fraction'],
   [DERIVED.busiest, 'fraction'],
+]);
+
+/** The figures that give the downtime of the worst client group, with their operation. */
+export const WORST_GROUPS: ReadonlyMap<string, 'read' | 'write'> = new Map([
+  [DERIVED.writeDowntime, 'write'],
+  [DERIVED.readDowntime, 'read'],
 ]);
 
 /** Returns the unit of a metric or of a `DERIVED` figure. */
@@ -74,8 +84,10 @@ export const KEY_FIGURES: readonly Figure[] = [
   figure('  actually committed', 'commits.phantom'),
   figure('write downtime (RTO)', 'outage.write', 'outage'),
   figure('  still down at the end, for', 'outage.write.ongoing', 'still down'),
+  figure('  worst client group', DERIVED.writeDowntime, 'worst group'),
   figure('read downtime', 'outage.read'),
   figure('  still down at the end, for', 'outage.read.ongoing', 'reads down'),
+  figure('  worst client group', DERIVED.readDowntime),
   figure('failovers', 'failover.count'),
   figure('  failure detection', 'failover.detection.mean'),
   figure('  lease expiry', 'failover.expiry.mean'),
@@ -145,12 +157,17 @@ export function figuresOf(runs: readonly RunResult[]): Figure[] {
     .filter((metric) => !key.some((each) => each.metric === metric))
     .slice(0, MOST_ASKED)
     .map((metric) => figure(metric, metric, metric, 'always'));
-  return [...key, ...others].filter(({ metric, shown }) =>
+  const isShown = ({ metric, shown }: Figure) =>
     runs.some((run) => {
+      const operation = WORST_GROUPS.get(metric);
       const value = run.metrics[metric] ?? null;
+      if (operation) return value !== run.metrics[`outage.${operation}`] && value !== null;
       return value !== null && (shown === 'always' || value !== 0);
-    }),
-  );
+    });
+  // The worst group's row needs the row of all clients above it, even if that is 0.
+  const explains = ({ metric }: Figure) =>
+    key.some((each) => `outage.${WORST_GROUPS.get(each.metric)}` === metric && isShown(each));
+  return [...key, ...others].filter((each) => isShown(each) || explains(each));
 }
 
 /** Returns the figures of the layout with one row per run, under their short labels. */

@@ -2,9 +2,10 @@
 
 import type { Metrics } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
-import { busiestDevice, SATURATED } from '../measure/utilization/busiest.ts';
+import { busiestDevice } from '../measure/utilization/busiest.ts';
 import { busyShares } from '../measure/utilization/busy-time.ts';
 import { type PoolLoad, poolLoads } from '../measure/utilization/pool-load.ts';
+import { SATURATED } from '../measure/utilization/resources.ts';
 import { type Style, wrap } from './terminal/style.ts';
 import { formatValue } from './units.ts';
 

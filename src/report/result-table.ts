@@ -6,9 +6,16 @@ import type { Estimate } from '../measure/statistics/estimates.ts';
 import { summarize } from '../measure/statistics/summary.ts';
 import { busiestResource } from '../measure/utilization/busiest.ts';
 import { poolLoads } from '../measure/utilization/pool-load.ts';
-import { withoutOrdinaryGaps } from './downtime.ts';
+import { withoutOrdinaryGaps, worstGroup } from './downtime.ts';
 import { withOrigin } from './estimation.ts';
-import { DERIVED, type Figure, figuresOf, storageFiguresOf, unitOfFigure } from './figures.ts';
+import {
+  DERIVED,
+  type Figure,
+  figuresOf,
+  storageFiguresOf,
+  unitOfFigure,
+  WORST_GROUPS,
+} from './figures.ts';
 import { formatValue } from './units.ts';
 
 /** One run, or one variant over all seeds. */
@@ -70,7 +77,14 @@ function withDerived(run: RunResult): RunResult {
     lags.some(({ subject }) => all.exceeds(`servers.${subject}.connections.max`));
   const pools = poolLoads(metrics);
   const ofPools = (suffix: string) => pools.flatMap(({ name }) => read(metrics, name).all(suffix));
+  const gaps = withoutOrdinaryGaps(run);
+  const worstDowntime = (operation: 'read' | 'write') =>
+    worstGroup(run, operation)?.value ??
+    gaps[`outage.${operation}`] ??
+    all.value(`outage.${operation}`);
   const derived = {
+    [DERIVED.writeDowntime]: worstDowntime('write'),
+    [DERIVED.readDowntime]: worstDowntime('read'),
     [DERIVED.cpu]: highestOf(all.all('servers.<server>.cpu.utilization')),
     [DERIVED.disk]: highestOf(all.all('servers.<server>.disk.utilization')),
     [DERIVED.lag]: highestOf(lags),
@@ -86,7 +100,7 @@ function withDerived(run: RunResult): RunResult {
   };
   return {
     ...run,
-    metrics: { ...metrics, ...run.withUnfinished, ...withoutOrdinaryGaps(run), ...derived },
+    metrics: { ...metrics, ...run.withUnfinished, ...gaps, ...derived },
   };
 }
 
@@ -106,9 +120,22 @@ function qualified(runs: readonly RunResult[], metric: string, text: string): st
     const resource = distinct.length > 2 ? 'varies' : distinct.join(' or ');
     return `${resource} ${withOrigin(runs, metric, text)}`;
   }
+  const operation = WORST_GROUPS.get(metric);
+  if (operation) return withWorstGroup(runs, operation, text);
   return runs.some((run) => isLowerBound(run, metric))
     ? `≥ ${text}`
     : withOrigin(runs, metric, text);
+}
+
+/** Adds the name of the group that was down longest, and marks a downtime that had not ended. */
+function withWorstGroup(runs: readonly RunResult[], operation: 'read' | 'write', text: string) {
+  const groups = new Set(runs.flatMap((run) => worstGroup(run, operation)?.subject ?? []));
+  const isOngoing = runs.some((run) => {
+    const name = worstGroup(run, operation)?.name ?? `outage.${operation}`;
+    return read(run.metrics).exceeds(`${name}.ongoing`);
+  });
+  const name = groups.size > 2 ? 'varies' : [...groups].join(' or ');
+  return `${name} ${isOngoing ? '≥ ' : ''}${text}`.trim();
 }
 
 /** Whether the value would have been higher had the run lasted to the end of its outage. */

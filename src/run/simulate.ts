@@ -26,7 +26,9 @@ import type { Run } from '../scenario/variants.ts';
 import { refusalsOf } from './build/refusals.ts';
 import { buildWorld, type World } from './build/world.ts';
 import { confidenceOf } from './confidence.ts';
+import { deadConnectionWarnings } from './dead-connections.ts';
 import { Driver } from './driver.ts';
+import { limitWarnings } from './limits.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
 import { workOf } from './run-time.ts';
@@ -154,6 +156,8 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     ...warningFields([
       ...run.warnings.map(resultWarning),
       ...stillDown,
+      ...deadConnectionWarnings(scenario, world, record, measured.outages),
+      ...limitWarnings(run, record),
       ...transients.warnings(),
       ...billWarnings(scenario, measured.bill),
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),

@@ -2,13 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
 import { summarize } from '../../src/measure/statistics/summary.ts';
 import type { Report } from '../../src/report/report.ts';
-import { alternativeLines } from '../../src/report/terminal/outages.ts';
+import { alternativeLines } from '../../src/report/terminal/alternatives.ts';
 import { colourStyle, plainStyle } from '../../src/report/terminal/style.ts';
 import { renderText } from '../../src/report/terminal/text.ts';
 import { base, compared, failover, run, sync } from './fixtures.ts';
 
 /** The golden texts beside this file are rewritten by `vitest -u` and reviewed as a diff. */
 const golden = (name: string) => `golden/${name}.txt`;
+
+/** Reruns that differ in nothing but their downtime. */
+const ALIKE = { outages: [], stuck: [] };
 
 function sweep(): Report {
   const runs: RunResult[] = [];
@@ -138,8 +141,8 @@ describe('the text report', () => {
   it('distinguishes an ongoing outage from no outage', () => {
     const lines = (totals: (number | null)[], lost = 0) =>
       alternativeLines(
-        { totals: [Infinity], lost: 0 },
-        [{ set: ['a=1'], totals, lost }],
+        { ...ALIKE, totals: [Infinity], lost: 0 },
+        [{ ...ALIKE, set: ['a=1'], totals, lost }],
         plainStyle(100),
       )[1]!.trim();
     expect(lines([30])).toBe('with a=1: 30 s instead of no recovery');
@@ -150,8 +153,12 @@ describe('the text report', () => {
 
   it('does not report a difference that could be chance', () => {
     const change = (...totals: number[]) => {
-      const before = { totals: [30, 34, 38, 33, 36], lost: 0 };
-      const lines = alternativeLines(before, [{ set: ['a=1'], totals, lost: 0 }], plainStyle(100));
+      const before = { ...ALIKE, totals: [30, 34, 38, 33, 36], lost: 0 };
+      const lines = alternativeLines(
+        before,
+        [{ ...ALIKE, set: ['a=1'], totals, lost: 0 }],
+        plainStyle(100),
+      );
       return lines.at(-1)!.trim();
     };
     expect(change(33, 31, 40, 35, 34)).toBe(

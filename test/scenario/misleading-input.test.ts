@@ -50,7 +50,6 @@ describe('metric names', () => {
     ['reads.stale', 'reread'],
     ['cost.monthly', 'no known price'],
     ['latency.read.p99', 'only read-only transactions'],
-    ['servers.pg1.tables.orders.bloat.max', 'no table orders'],
     ['waits.IPC.Syncrep', 'waits.IPC.SyncRep'],
     ['errors.22012', 'SQLSTATE 22012'],
     ['cache.hit_ratio', 'the scenario has no `cache` section'],

@@ -11,6 +11,8 @@ export interface Delay {
   readonly instead: readonly Settings[];
   /** Returns its length in another run, in seconds, or null if it did not happen there. */
   lengthIn(run: RunResult): number | null;
+  /** Returns the outages of another run that correspond to it. */
+  outagesIn(run: RunResult): Outage[];
 }
 
 /** Phases shorter than this share of the outage get no what-if run. */
@@ -22,7 +24,8 @@ export function outageDelays(run: RunResult, causes: readonly Causes[]): Delay[]
   return run.outages.map((outage, i) => ({
     lines: (style) => outageLines(outage, causes[i]!, withoutWrites, style),
     instead: settingsToTry(outage, causes[i]!),
-    lengthIn: (other) => totalOf(other, run, i),
+    lengthIn: (other) => totalOf(matching(other, run, i)),
+    outagesIn: (other) => matching(other, run, i),
   }));
 }
 
@@ -36,15 +39,19 @@ function settingsToTry(outage: Outage, causes: Causes): Settings[] {
 }
 
 /**
- * Returns the length, in another run, of outage number `place` of `first`. Outages are matched by
- * index if both runs have as many, otherwise by overlapping time. Null if there is no match.
+ * Returns the outages of another run that correspond to outage number `place` of `first`: by index
+ * if both runs have as many, otherwise by overlapping time.
  */
-function totalOf({ outages }: RunResult, first: RunResult, place: number): number | null {
-  if (outages.length === first.outages.length) return lengthOf(outages[place]!) ?? Infinity;
+function matching({ outages }: RunResult, first: RunResult, place: number): Outage[] {
+  if (outages.length === first.outages.length) return [outages[place]!];
   const wanted = first.outages[place]!;
-  const same = outages.filter((each) => each.at < endOf(wanted) && endOf(each) > wanted.at);
-  if (same.length === 0) return null;
-  return same.reduce((sum, each) => sum + (lengthOf(each) ?? Infinity), 0);
+  return outages.filter((each) => each.at < endOf(wanted) && endOf(each) > wanted.at);
+}
+
+/** Returns the total length in seconds; null if there is no outage. */
+function totalOf(outages: readonly Outage[]): number | null {
+  if (outages.length === 0) return null;
+  return outages.reduce((sum, each) => sum + (lengthOf(each) ?? Infinity), 0);
 }
 
 const endOf = (outage: Outage) => outage.at + (lengthOf(outage) ?? Infinity);
@@ -74,5 +81,6 @@ export function lateDelays(run: RunResult, causes: ReadonlyMap<string, Cause>): 
     lines: (style) => lateLines(group, longestOf(run, group)!, cause, style),
     instead: cause.instead,
     lengthIn: (other) => longestOf(other, group),
+    outagesIn: (other) => other.outages,
   }));
 }

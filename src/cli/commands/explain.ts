@@ -2,15 +2,13 @@ import { availableParallelism } from 'node:os';
 import type { Settings } from '../../components/outage-causes.ts';
 import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
+import { codedWarnings } from '../../measure/warnings.ts';
 import { poolLines } from '../../report/pool-notes.ts';
+import { type Alternative, alternativeLines } from '../../report/terminal/alternatives.ts';
 import { backlogLines, deadlockLines } from '../../report/terminal/backlog.ts';
 import { eventLines, lossLines, warningLines } from '../../report/terminal/events.ts';
-import {
-  type Alternative,
-  alternativeLines,
-  lengthOf,
-  waitLines,
-} from '../../report/terminal/outages.ts';
+import { lengthOf, waitLines } from '../../report/terminal/outages.ts';
+import { statementLines } from '../../report/terminal/statements.ts';
 import { type Style, wrap } from '../../report/terminal/style.ts';
 import { formatValue } from '../../report/units.ts';
 import { overriddenPaths } from '../../scenario/document/overrides.ts';
@@ -36,7 +34,8 @@ export interface ExplainOptions {
 
 /**
  * `pgherd explain FILE`: prints one run's events and breaks each outage into phases with their
- * causes. Reruns the scenario with other settings to show their effect on the outage.
+ * causes. Reruns the scenario with other settings to show their effect on the outage, and lists the
+ * costliest waits and statements.
  */
 export async function explainCommand(
   file: string,
@@ -59,10 +58,20 @@ export async function explainCommand(
   const runs = resultsOf(base[0]!);
   if (typeof runs === 'string') return refuse(runs);
   const delays = await delaysOf(runs[0]!, loaded.scenario.runs[place]!);
-  const tried = distinct(delays.flatMap(({ instead }) => instead));
-  const others = await inquiry.run(tried.map((set) => inVariant(set, runs[0]!, options.set ?? [])));
+  const attempt = async (plans: readonly Omit<Tried, 'runs'>[]): Promise<Tried[]> => {
+    const sets = plans.map(({ set }) => inVariant(set, runs[0]!, options.set ?? []));
+    const others = await inquiry.run(sets);
+    return io.interrupted.aborted
+      ? []
+      : plans.map((plan, i) => ({ ...plan, runs: resultsOf(others[i]!) }));
+  };
+  const suggested = distinct(delays.flatMap(({ instead }) => instead));
+  const first = await attempt(suggested.map((set) => ({ set, origin: set })));
+  const alternatives = [
+    ...first,
+    ...(await attempt(first.flatMap((each) => unstuck(each, suggested)))),
+  ];
   if (io.interrupted.aborted) return EXIT.interrupted;
-  const alternatives = tried.map((set, i) => ({ set, runs: resultsOf(others[i]!) }));
   const style = styleFor(io.stdout, io.env);
   const { standbyNames = '' } = loaded.scenario.runs[place]!;
   const lines = explained(runs, delays, alternatives, standbyNames, style);
@@ -191,7 +200,27 @@ function inVariant(settings: Settings, { variant, set }: RunResult, given: Setti
 
 interface Tried {
   readonly set: Settings;
+  /** The suggestion of a delay that `set` is or extends. */
+  readonly origin: Settings;
   readonly runs: RunResult[] | string;
+}
+
+/** Returns the warnings about clients that are stuck on a dead connection. */
+function stuckIn(runs: readonly RunResult[]) {
+  return runs.flatMap(codedWarnings).filter((each) => each.code === 'dead-connection');
+}
+
+/**
+ * Adds the remedy for stuck clients to an alternative, whose effect they would hide. Returns nothing
+ * if no client is stuck, or if the remedy is one of the `suggested` alternatives anyway.
+ */
+function unstuck({ set, runs }: Tried, suggested: readonly Settings[]): Omit<Tried, 'runs'>[] {
+  if (typeof runs === 'string') return [];
+  const remedies = stuckIn(runs).map(({ remedy }) => remedy);
+  if (remedies.every((remedy) => suggested.some((each) => each.join() === remedy.join())))
+    return [];
+  const extended = [...new Set([...set, ...remedies.flat()])];
+  return extended.length > set.length ? [{ set: extended, origin: set }] : [];
 }
 
 function explained(
@@ -206,11 +235,13 @@ function explained(
   for (const delay of delays) {
     const outcomeOf = (all: readonly RunResult[]) => ({
       totals: all.map((each) => delay.lengthIn(each)),
+      outages: all.map((each) => delay.outagesIn(each)),
       lost: lostIn(all),
+      stuck: [...new Set(stuckIn(all).map(({ clients }) => clients))],
     });
     const own = new Set(delay.instead.map((set) => set.join()));
-    const alternatives: Alternative[] = tried.flatMap(({ set, runs: others }) =>
-      typeof others === 'string' || !own.has(set.join()) ? [] : [{ set, ...outcomeOf(others) }],
+    const alternatives: Alternative[] = tried.flatMap(({ set, origin, runs: others }) =>
+      typeof others === 'string' || !own.has(origin.join()) ? [] : [{ set, ...outcomeOf(others) }],
     );
     sections.push([
       ...delay.lines(style),
@@ -222,6 +253,7 @@ function explained(
     lossLines(run, style),
     [...backlogLines([run], style), ...poolLines([run], style), ...deadlockLines([run], style)],
     waitLines(run, style, standbyNames),
+    statementLines(run, style),
     warningLines([run], style),
   );
   return sections

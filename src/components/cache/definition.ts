@@ -22,6 +22,8 @@ export const cache: Component<
   page: 'routing.md',
   billedAs: 'caches',
   resolve: (resolving) => ({ caches: resolveCaches(resolving) }),
+  connectsTo: ({ caches }) =>
+    [...caches.values()].flatMap((spec) => (workersOf(spec).length > 0 ? spec.connect : [])),
   daemons: ({ caches }) => [...caches.values()].flatMap(daemonsOf),
   daemonTitle(target) {
     if (target.kind !== 'cache') return undefined;

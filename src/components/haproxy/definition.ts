@@ -333,8 +333,13 @@ function frontends({ settings, poolers, poolerList }: HaproxySpec): [FrontendNam
     'clients wait for their `reconnect` delay after losing a connection; if HAProxy has ' +
     `marked the server down after fall (${fall}) failed checks, it must pass rise (${rise}) ` +
     `checks, inter (${writeDuration(inter)}) apart`;
+  const timeout =
+    settings['timeout tunnel'] ?? settings['timeout server'] ?? settings['timeout client'];
+  const keepsDead = settings['on-marked-down'] === 'none' && timeout === null;
+  const deadConnections = keepsDead ? keptConnectionCause(settings) : undefined;
   const primary = {
     definedAt: ['haproxy'],
+    deadConnections,
     ...next,
     routingCause: { why: routing, instead },
     reconnectCauses: {
@@ -344,7 +349,7 @@ function frontends({ settings, poolers, poolerList }: HaproxySpec): [FrontendNam
   };
   return [
     ['primary', primary],
-    ['replica', { definedAt: ['haproxy'], ...next }],
+    ['replica', { definedAt: ['haproxy'], deadConnections, ...next }],
   ];
 }
 

@@ -48,7 +48,7 @@ export const RESERVED_NAMES: readonly MetricName[] = [
       distribution('disk.{read,write,fsync}', 'seconds'),
       loose(number('network.{sent,received}')),
       loose(number('buffers.dirty')),
-      loose(number('connections.{waiting,total,refused}')),
+      loose(number('connections.{waiting,total}')),
       distribution('procarray'),
       distribution('procarray.{running,size}'),
       distribution('replication.bytes', 'bytes'),

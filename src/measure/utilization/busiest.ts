@@ -1,8 +1,16 @@
-/** Finds the resource that was closest to its limit during a run. */
+/** Names the busiest resource of a run for its report. */
 
-import { type Metrics, type Reading, read } from '../reading.ts';
+import { type Metrics, read } from '../reading.ts';
 import { busyShares } from './busy-time.ts';
-import { poolLoads } from './pool-load.ts';
+import {
+  groupLoads,
+  isDevice,
+  isLock,
+  limitingResource,
+  type Resource,
+  resourcesOf,
+  SATURATED,
+} from './resources.ts';
 
 export interface Busiest {
   /** For example `pg1 CPU`, `WAL flush` or `app sessions`. */
@@ -13,48 +21,43 @@ export interface Busiest {
   readonly clients?: string;
 }
 
-/** A resource that is this busy limits the run, whatever sessions wait for. */
-export const SATURATED = 0.8;
+/** A group with a smaller share of all busy sessions is idle, and its sessions are not counted. */
+const WORKING = 0.05;
+
+const LOCKS = 'locks';
 
 /** What sessions wait for, by wait event. */
 const WAITS: readonly (readonly [RegExp, string])[] = [
   [/^(IO\.Wal(Sync|Write)|LWLock\.WALWrite)$/i, 'WAL flush'],
   [/^IPC\.SyncRep$/, 'sync standby'],
-  [/^Lock\../, 'locks'],
+  [/^Lock\../, LOCKS],
   [/^(IO\.(DataFileRead|Aio.*)|IPC\.BufferIo)$/i, 'disk reads'],
   [/^LWLock\../, 'LWLocks'],
 ];
 
 /**
- * Returns the busiest of the servers' CPUs, disks and WAL replay, the poolers and the clients'
- * sessions; null if all were idle. If one kind of wait takes half of the sessions' busy time, it
- * stands for them. A saturated resource fills the queues in front of it, so it takes precedence.
+ * Returns the limiting resource if it is saturated; null if all were idle. Otherwise the clients'
+ * sessions, closed loops included, compete with it. If one kind of wait takes half of their busy
+ * time, it stands for them.
  */
 export function busiestResource(metrics: Metrics): Busiest | null {
-  const pools = poolLoads(metrics);
-  const backToFront = [
-    busiestDevice(metrics),
-    highest(pools.map(({ name, cpu }) => inUse(`${name} CPU`, cpu))),
-    highest(pools.map(({ name, utilization }) => inUse(`${name} slots`, utilization))),
-  ];
-  const saturated = backToFront.find((each) => each && each.utilization >= SATURATED);
-  if (saturated) return saturated;
-  const sessions = sessionsOf(metrics);
-  const wait = mainWait(metrics);
-  const isWaiting = wait && wait.utilization >= (sessions?.utilization ?? 0) / 2;
-  return highest([...backToFront, isWaiting ? wait : sessions]);
+  const { sessions, queued } = sessionsOf(metrics);
+  const wait = mainWait(metrics, sessions.count);
+  // The utilization of locks is an estimate, which a larger wait for something else overrules.
+  const resources = resourcesOf(metrics).filter(
+    (each) => each.kind !== 'sessions' && (!isLock(each) || wait?.resource === LOCKS),
+  );
+  const limit = named(limitingResource(metrics, resources));
+  if (limit && limit.utilization >= SATURATED) return limit;
+  const overall = { resource: 'client sessions', utilization: sessions.busy / sessions.count || 0 };
+  const clients = highest([...queued, overall]);
+  const isWaiting = wait && wait.utilization >= (clients?.utilization ?? 0) / 2;
+  return highest([limit, isWaiting ? wait : clients]);
 }
 
-/** Returns the busiest of the servers' and storage nodes' CPUs, disks and WAL replay, or null. */
+/** Returns the busiest CPU, disk, network interface or other device; null if all were idle. */
 export function busiestDevice(metrics: Metrics): Busiest | null {
-  const servers = read(metrics).subjects('servers.<server>.cpu.utilization');
-  const nodes = read(metrics).all('storage.busiest_node.{cpu,disk}');
-  return highest([
-    ...servers.flatMap((server) => devicesOf(metrics, server)),
-    ...nodes.map(({ subject, value }) =>
-      inUse(`storage node ${subject.replace('cpu', 'CPU')}`, value),
-    ),
-  ]);
+  return named(resourcesOf(metrics).find(isDevice) ?? null);
 }
 
 /** Returns null for a resource whose utilization is not measured. */
@@ -62,10 +65,8 @@ export function inUse(resource: string, utilization: number | null): Busiest | n
   return utilization === null ? null : { resource, utilization };
 }
 
-/** Returns the share of time in which a standby's startup process replayed WAL. */
-export function replayUtilization(server: Reading): number {
-  const events = ['CPU', 'IO.DataFileRead', 'IO.DataFileWrite', 'IPC.BufferIo'];
-  return events.reduce((sum, event) => sum + server.amount(`startup.waits.${event}`), 0);
+function named(resource: Resource | null): Busiest | null {
+  return resource && inUse(isLock(resource) ? LOCKS : resource.name, resource.utilization);
 }
 
 function highest(candidates: readonly (Busiest | null)[]): Busiest | null {
@@ -75,41 +76,31 @@ function highest(candidates: readonly (Busiest | null)[]): Busiest | null {
   );
 }
 
-function devicesOf(metrics: Metrics, server: string): (Busiest | null)[] {
-  const own = read(metrics, `servers.${server}`);
-  return [
-    inUse(`${server} CPU`, own.value('cpu.utilization')),
-    inUse(`${server} disk`, own.value('disk.utilization')),
-    inUse(`${server} replay`, replayUtilization(own)),
-  ];
-}
-
-/**
- * Returns the utilization of all sessions by Little's law, or that of a saturated group whose
- * arrivals queue for a session.
- */
-function sessionsOf(metrics: Metrics): Busiest | null {
-  let [busy, all] = [0, 0];
+/** Sums the sessions of the groups that work, and lists those whose arrivals queue for them. */
+function sessionsOf(metrics: Metrics) {
+  const groups = groupLoads(metrics);
+  const busy = groups.reduce((sum, each) => sum + each.busy, 0);
+  let count = 0;
   const queued: Busiest[] = [];
-  const groups = read(metrics).all('clients.<clients>.sessions');
-  for (const { subject: group, value: sessions } of groups) {
-    const clients = read(metrics, `clients.${group}`);
+  for (const { name, sessions, busy: own } of groups) {
+    const clients = read(metrics, `clients.${name}`);
     const service = clients.value('latency.service.mean');
-    all += sessions;
-    if (service === null) continue;
-    const own = Math.min(sessions, clients.amount('throughput.tps') * service);
+    const isBlocked = service === null && clients.exceeds('unfinished');
+    if (isBlocked || own >= (WORKING * busy) / groups.length) count += sessions;
     const utilization = own / sessions;
-    if (utilization >= SATURATED && clients.exceeds('latency.mean', 2 * service))
-      queued.push({ resource: `${group} sessions`, utilization, clients: group });
-    busy += own;
+    if (
+      service !== null &&
+      utilization >= SATURATED &&
+      clients.exceeds('latency.mean', 2 * service)
+    )
+      queued.push({ resource: `${name} sessions`, utilization, clients: name });
   }
-  const overall = all > 0 ? { resource: 'client sessions', utilization: busy / all } : null;
-  return highest([...queued, overall]);
+  return { sessions: { count, busy: Math.min(busy, count) }, queued };
 }
 
-function mainWait(metrics: Metrics): Busiest | null {
+/** Returns the largest kind of wait, with its share of the time of `sessions` sessions. */
+function mainWait(metrics: Metrics, sessions: number): Busiest | null {
   const active = read(metrics).total('servers.<server>.connections.active');
-  const sessions = read(metrics).total('clients.<clients>.sessions');
   if (sessions === 0) return null;
   const shares = new Map<string, number>();
   for (const { event, share } of busyShares(metrics)) {

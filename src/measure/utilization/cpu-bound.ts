@@ -1,8 +1,8 @@
 /** Finds the servers whose results depend mainly on CPU costs. */
 
 import { type Metrics, read } from '../reading.ts';
-import { SATURATED } from './busiest.ts';
 import { waitShares } from './busy-time.ts';
+import { SATURATED } from './resources.ts';
 
 /** Lightweight locks that are held during I/O, so that the disk decides their waits. */
 const HELD_FOR_IO = /^LWLock\.(WALWrite|ControlFile|SubtransBuffer)$/;

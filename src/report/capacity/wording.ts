@@ -1,7 +1,7 @@
 /** The sentences and table cells that the text and HTML capacity reports share. */
 
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../kernel/format.ts';
-import { SATURATED } from '../../measure/utilization/busiest.ts';
+import { SATURATED } from '../../measure/utilization/resources.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { formatValue } from '../units.ts';

@@ -25,6 +25,11 @@ const HARMS: readonly Topic[] = [
   { metric: 'reads.stale', noun: 'stale read', isCount: true, ratio: 1.2 },
   { metric: 'errors', noun: 'client error', isCount: true, ratio: 1.2 },
 ];
+const WORST_GROUP: Topic = {
+  metric: DERIVED.writeDowntime,
+  noun: 'the worst write downtime of a client group',
+  ratio: 1.2,
+};
 const THROUGHPUT: Topic = { metric: 'throughput.tps', noun: 'throughput', ratio: 1.1 };
 const LATENCIES: readonly Topic[] = [
   { metric: 'latency.write.p99', noun: 'write latency (p99)', ratio: 1.25 },
@@ -54,7 +59,11 @@ export function findings(table: ResultTable, names: readonly string[], noun: str
   const onlyConflicts = columns.every(
     (each) => each.value('errors') === each.value(DERIVED.conflicts),
   );
-  const harms = spreads(HARMS.filter(({ metric }) => metric !== 'errors' || !onlyConflicts))
+  const hasWorstGroup = table.figures.some(({ metric }) => metric === DERIVED.writeDowntime);
+  const topics = HARMS.map((each) =>
+    hasWorstGroup && each.metric === 'outage.write' ? WORST_GROUP : each,
+  );
+  const harms = spreads(topics.filter(({ metric }) => metric !== 'errors' || !onlyConflicts))
     .sort((a, b) => Number(b.differs) - Number(a.differs))
     .slice(0, 2);
   const latency = widest(differing(LATENCIES));

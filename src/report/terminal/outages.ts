@@ -2,7 +2,6 @@ import type { Cause, Causes } from '../../components/outage-causes.ts';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import { type Metrics, read } from '../../measure/reading.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
-import { pairedDifference } from '../../measure/statistics/estimates.ts';
 import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.ts';
 import { formatValue } from '../units.ts';
 import { type Style, wrap } from './style.ts';
@@ -11,20 +10,6 @@ const BAR = 24;
 const MOST_WAITS = 8;
 /** Wait events with a smaller share of the busy time are not listed. */
 const LEAST_WAIT = 0.005;
-
-/** The result of one outage across several seeds. */
-export interface OutageResult {
-  /** Outage length in seconds per seed. Infinity: it never ended. Null: it did not happen. */
-  readonly totals: readonly (number | null)[];
-  /** Commits lost per run, averaged over the seeds. */
-  readonly lost: number;
-}
-
-/** The outcome of a rerun with different settings. */
-export interface Alternative extends OutageResult {
-  /** The overrides, each as `path=value`. */
-  readonly set: readonly string[];
-}
 
 /** Returns the outage length in seconds, or null if it was still ongoing when the run ended. */
 export function lengthOf({ phases }: Outage): number | null {
@@ -108,50 +93,6 @@ export function titleOf({ kind, from, to }: Outage): string {
 function reason(cause: Cause | undefined, style: Style): string[] {
   if (!cause) return [];
   return wrap(cause.why, style.width - 15).map((line) => style.faint(`${' '.repeat(15)}${line}`));
-}
-
-/** Renders one line per alternative: `with patroni.loop_wait=5s: 31.2 s instead of 38.6 s`. */
-export function alternativeLines(
-  { totals, lost: lostBefore }: OutageResult,
-  alternatives: readonly Alternative[],
-  style: Style,
-): string[] {
-  if (alternatives.length === 0) return [];
-  const seeds = totals.length;
-  const of = seeds > 1 ? `mean of ${seeds} seeds` : 'one seed; use --seeds 5 to rule out noise';
-  return [
-    `    with other settings (${of})`,
-    ...alternatives.flatMap(({ set, totals: others, lost }) => {
-      const change = difference(totals, others);
-      const price =
-        lostBefore === 0 && lost > 0 ? `, and ${formatValue(lost, 'count')} commits lost` : '';
-      const lines = wrap(`with ${set.join(', ')}: ${change}${price}`, style.width - 6, 2);
-      return lines.map((line) => `      ${line}`);
-    }),
-  ];
-}
-
-/** Describes the change, paired by seed. It is significant if its interval excludes zero. */
-function difference(totals: OutageResult['totals'], others: OutageResult['totals']): string {
-  const [before, after] = [formatTotals(totals), formatTotals(others)];
-  if (after === before) return 'no difference';
-  const ended = (all: OutageResult['totals']) =>
-    all.map((each) => (each === Infinity ? null : each));
-  const { low, high, n } = pairedDifference(ended(totals), ended(others)) ?? { n: 0 };
-  const isChance = n === totals.length && low != null && high != null && low <= 0 && high >= 0;
-  return isChance
-    ? `no significant difference (${after} vs. ${before})`
-    : `${after} instead of ${before}`;
-}
-
-const NONE = 'no outage';
-
-function formatTotals(totals: readonly (number | null)[]): string {
-  const ended = totals.filter((each) => each !== null && each < Infinity) as number[];
-  if (ended.length === 0) return totals.includes(Infinity) ? 'no recovery' : NONE;
-  const mean = ended.reduce((sum, each) => sum + each, 0) / ended.length;
-  const of = ended.length < totals.length ? ` (in ${ended.length} of ${totals.length} runs)` : '';
-  return `${formatSeconds(mean)}${of}`;
 }
 
 /**

@@ -80,6 +80,7 @@ function assemble(scenario: Scenario, seed: number, own?: ReadonlyMap<string, Sc
     groups,
     transactions: [...scripts.values()],
     hosts: [...hosts.values()],
+    network,
     addresses: [...components.endpoints].flatMap(([name, each]) =>
       usedEndpoints.has(name) && isAddress(each) ? [each] : [],
     ),

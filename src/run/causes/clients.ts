@@ -187,3 +187,28 @@ function silenceCause(scenario: Scenario, groups: readonly ClientGroup[]): Cause
   const set = waits.flatMap((each) => (each.limit > PROMPT ? [each.set] : []));
   return { why, instead: set.length > 0 ? [set] : [] };
 }
+
+/** Whether a proxy or pooler, rather than the group itself, connects to the servers. */
+export function isRelayed(scenario: Scenario, group: ClientGroup): boolean {
+  const endpoints = endpointsOfGroups(scenario, [group]);
+  return endpoints.some((each) => each.reconnectCauses ?? each.deadConnections);
+}
+
+/**
+ * Explains why nothing ends a group's wait on a connection to a dead host, with one remedy. Returns
+ * null if a timeout or a proxy does end it.
+ */
+export function deadConnectionCause(scenario: Scenario, group: ClientGroup): Cause | null {
+  if (group.socketTimeout > 0) return null;
+  const timeout = `workload.clients.${group.name}.socket_timeout=10s`;
+  if (isRelayed(scenario, group)) {
+    const [kept] = endpointsOfGroups(scenario, [group]).flatMap((e) => e.deadConnections ?? []);
+    if (kept === undefined) return null;
+    const why = `they have no socket_timeout, and ${kept.why}`;
+    return { why, instead: [kept.instead[0] ?? [timeout]] };
+  }
+  const { instead } =
+    group.connect.kind === 'server' ? knownByName([group]) : silenceCause(scenario, [group]);
+  const why = 'without tcp_user_timeout or socket_timeout, they wait until TCP gives up';
+  return { why, instead: [[...(instead[0] ?? []), timeout]] };
+}

@@ -26,7 +26,7 @@ export interface MetricScope extends MetricSubjects {
 
 /** Checks whether a metric can exist in a scenario, and otherwise suggests the closest name. */
 export function knownMetric(name: string, scope: MetricScope): MetricVerdict {
-  if ([name, ofOwningTable(name)].some((each) => acceptedName(each, scope))) return { known: true };
+  if ([name, ofOwner(name)].some((each) => acceptedName(each, scope))) return { known: true };
   const guess = guessesFor(name, scope.servers).find((each) => isMeasured(each, scope));
   if (guess !== undefined) return { known: false, nearest: guess };
   const candidates = candidatesFor(name, scope);
@@ -35,9 +35,11 @@ export function knownMetric(name: string, scope: MetricScope): MetricVerdict {
   return { known: false, nearest: nearest(name, candidates) ?? longer, ...(why && { why }) };
 }
 
-/** Replaces a TOAST table or a compressed chunk in a metric's name by the table that owns it. */
-function ofOwningTable(name: string): string {
-  return name.replace(/(?<=\.tables\.)(?:pg_toast_)?(\w+?)(?:_compressed)?(?=\.)/, '$1');
+/** Replaces a TOAST table, a compressed chunk or a table-sync slot in a name by its owner. */
+function ofOwner(name: string): string {
+  return name
+    .replace(/(?<=\.tables\.)(?:pg_toast_)?(\w+?)(?:_compressed)?(?=\.)/, '$1')
+    .replace(/(?<=\.slots\.)pg_(\w+)_sync_\d+(?=\.)/, '$1');
 }
 
 /** Describes the object that a well-formed metric names and the scenario lacks; null if none. */

@@ -3,7 +3,7 @@
 import { formatPercent } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
-import { SATURATED } from '../../measure/utilization/busiest.ts';
+import { SATURATED } from '../../measure/utilization/resources.ts';
 import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
 import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';

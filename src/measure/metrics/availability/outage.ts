@@ -45,6 +45,16 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
   },
 ]);
 
+const WORST_GROUP: MetricDefinition = {
+  name: 'outage.{read,write}.worst_group',
+  kind: 'number',
+  unit: 'seconds',
+  scaling: 'highest',
+  doc:
+    'The longest downtime of any one client group. The downtime of all clients ends as soon as ' +
+    'one group succeeds, so it can be much shorter.',
+};
+
 /** A gap of this many median service times is an outage rather than a slow transaction. */
 const TIMES_USUAL = 3;
 /** However short the run is, a shorter wait at its end is not an outage. */
@@ -99,6 +109,10 @@ class OutageMeter {
       const availability = attempts === 0 ? null : demand.acknowledged / attempts;
       sheet.put(`${prefix}availability.${kind}`, availability);
     });
+    for (const name of ['outage.read', 'outage.write']) {
+      const ofGroups = prefixes.slice(1).flatMap((each) => sheet.values.get(each + name) ?? []);
+      sheet.put(`${name}.worst_group`, ofGroups.length > 0 ? Math.max(...ofGroups) : null);
+    }
   }
 
   /** The seconds of a demand's outage in progress, or 0. Needs the latencies on the sheet. */
@@ -147,6 +161,6 @@ class OutageMeter {
 
 /** Downtime and availability. */
 export const outageFamily: MetricFamily = {
-  metrics: DEFINITIONS,
+  metrics: [...DEFINITIONS, WORST_GROUP],
   measure: (run, shared) => new OutageMeter(run, shared),
 };

@@ -26,6 +26,17 @@ class PoolMeter {
       const { waits, timeouts } = this.pools[group]!;
       sheet.distribution(`clients.${options.name}.pool.wait`, waits, 1e-9);
       sheet.put(`clients.${options.name}.pool.timeouts`, timeouts);
+      const { shared } = options.pool;
+      const of = (name: string) => sheet.values.get(`clients.${options.name}.${name}`) ?? null;
+      const [tps, latency, wait] = [of('throughput.tps'), of('latency.mean'), of('pool.wait.mean')];
+      const utilization =
+        shared && tps !== null && latency !== null && wait !== null
+          ? (tps * Math.max(0, latency - wait)) / (shared.instances * shared.limit)
+          : null;
+      sheet.put(
+        `clients.${options.name}.pool.utilization`,
+        utilization && Math.min(1, utilization),
+      );
     });
   }
 }
@@ -48,6 +59,15 @@ export const applicationPoolFamily: MetricFamily = {
       unit: 'count',
       scaling: 'total',
       doc: 'Transactions that timed out waiting for the application’s pool.',
+    },
+    {
+      name: 'clients.<clients>.pool.utilization',
+      kind: 'number',
+      unit: 'fraction',
+      scaling: 'mean',
+      doc:
+        'The mean share of the pool’s connections that were lent to transactions that ' +
+        'succeeded. Null if each session has a connection of its own.',
     },
   ],
   measure: (run) => new PoolMeter(run),

@@ -82,6 +82,11 @@ const OF_ANY_SCOPE: readonly MetricDefinition[] = [
     'Committed notifications that the listener has not received, including any still in transit.',
   ),
   number('keys', 'count', 'Entries at the end of the run.'),
+  number(
+    'keys_gained',
+    'count',
+    'The growth in entries since the warm-up; about 0 for a cache that was warm by then.',
+  ),
   number('unflushed', 'count', 'Writes in the write-behind queue at the end of the run.'),
 ];
 
@@ -100,6 +105,7 @@ class Tally {
   dirtyReads = 0;
   private before = new CacheCounts();
   private missedBefore = 0;
+  private keysBefore = 0;
   private readonly prefix: string;
   private readonly caches: readonly Cache[];
   private readonly notified: () => number;
@@ -115,6 +121,7 @@ class Tally {
     this.dirtyReads = 0;
     this.before = this.counts();
     this.missedBefore = this.missedNotifications();
+    this.keysBefore = this.keys();
   }
 
   report(sheet: MetricSheet, busiest: number): void {
@@ -132,10 +139,8 @@ class Tally {
     put('utilization', busiest);
     for (const [name, field] of COUNTERS) put(name, since(field));
     put('lost_notifications', Math.max(0, this.missedNotifications() - this.missedBefore));
-    put(
-      'keys',
-      this.sum(({ primary }) => primary.keys.size),
-    );
+    put('keys', this.keys());
+    put('keys_gained', this.keys() - this.keysBefore);
     put(
       'unflushed',
       this.sum(({ primary }) => primary.queue.size),
@@ -145,6 +150,10 @@ class Tally {
   /** The mean utilization of the caches' threads since the warm-up. */
   utilization({ elapsed }: MetricSheet): number {
     return elapsed > 0 ? Math.min(1, (this.counts().busyTime - this.before.busyTime) / elapsed) : 0;
+  }
+
+  private keys(): number {
+    return this.sum(({ primary }) => primary.keys.liveCount);
   }
 
   private missedNotifications(): number {

@@ -152,6 +152,9 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     'count',
     'Other pages written from shared buffers to the operating system, by process type.',
   ),
+  loose(
+    number('connections.refused', 'total', 'count', 'Connections rejected at max_connections.'),
+  ),
   number('locks.deadlocks', 'total', 'count', 'Deadlocks detected. Each aborts one transaction.'),
   {
     name: 'servers.<server>.connections',
@@ -210,6 +213,7 @@ const COUNTS = [
   'buffers.written_by.backend',
   'checkpoints.timed',
   'checkpoints.requested',
+  'connections.refused',
 ] as const;
 type Counts = Readonly<Record<(typeof COUNTS)[number], number>>;
 
@@ -227,6 +231,7 @@ function countsOf(server: ObservedServer): Counts {
     'archiver.failed': wal.archiver.failed,
     'locks.waits': lockWaits,
     'locks.deadlocks': deadlocks,
+    'connections.refused': server.refusedConnections ?? 0,
     'buffers.hits': pool.hits,
     'buffers.reads': pool.reads,
     'temporary.files': temporary.files,

@@ -1,0 +1,123 @@
+/** Compares an outage with its reruns under other settings. */
+import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
+import type { Outage } from '../../measure/result.ts';
+import { pairedDifference } from '../../measure/statistics/estimates.ts';
+import { formatValue } from '../units.ts';
+import { begunPhases, titleOf } from './outages.ts';
+import { type Style, wrap } from './style.ts';
+
+/** A phase has changed if it differs by more than this share and this many seconds. */
+const NOTICEABLE_SHARE = 0.1;
+const NOTICEABLE_SECONDS = 0.2;
+
+/** The result of one outage across several seeds. */
+export interface OutageResult {
+  /** Outage length in seconds per seed. Infinity: it never ended. Null: it did not happen. */
+  readonly totals: readonly (number | null)[];
+  /** The outage with each seed; it may have been split in several, or not have happened. */
+  readonly outages: readonly (readonly Outage[])[];
+  /** Commits lost per run, averaged over the seeds. */
+  readonly lost: number;
+  /** The client groups that ended a run stuck on a dead connection. */
+  readonly stuck: readonly string[];
+}
+
+/** The outcome of a rerun with different settings. */
+export interface Alternative extends OutageResult {
+  /** The overrides, each as `path=value`. */
+  readonly set: readonly string[];
+}
+
+/** Renders one line per alternative: `with patroni.loop_wait=5s: 31.2 s instead of 38.6 s`. */
+export function alternativeLines(
+  before: OutageResult,
+  alternatives: readonly Alternative[],
+  style: Style,
+): string[] {
+  if (alternatives.length === 0) return [];
+  const seeds = before.totals.length;
+  const of = seeds > 1 ? `mean of ${seeds} seeds` : 'one seed; use --seeds 5 to rule out noise';
+  return [
+    `    with other settings (${of})`,
+    ...alternatives.flatMap((after) => {
+      const text = `with ${after.set.join(', ')}: ${comparison(before, after)}`;
+      return wrap(text, style.width - 6, 2).map((line) => `      ${line}`);
+    }),
+  ];
+}
+
+/** Describes the change in downtime or, if there is none, whatever else has changed. */
+function comparison(before: OutageResult, after: OutageResult): string {
+  const [was, is] = [formatTotals(before.totals), formatTotals(after.totals)];
+  const [lostBefore, lost] = [before, after].map((each) => formatValue(each.lost, 'count'));
+  if (is !== was && !isChance(before.totals, after.totals)) {
+    const price = before.lost === 0 && after.lost > 0 ? `, and ${lost} commits lost` : '';
+    return `${is} instead of ${was}${price}`;
+  }
+  const course = after.outages.map((each, seed) => changeOfCourse(before.outages[seed]!, each));
+  const changed = course.filter((each) => each !== null);
+  const seeds =
+    changed.length < course.length ? ` (in ${changed.length} of ${course.length} runs)` : '';
+  const changes = [
+    ...changed.slice(0, 1).map((each) => each + seeds),
+    ...(lost === lostBefore ? [] : [`${lost} commits lost instead of ${lostBefore}`]),
+  ].join(', and ');
+  if (is !== was) {
+    const downtime = `no significant difference${changes && ' in downtime'} (${is} vs. ${was})`;
+    return changes ? `${changes}, but ${downtime}` : downtime;
+  }
+  if (changes === '') return 'no difference';
+  if (is !== NO_RECOVERY) return `${changes}, but the downtime is the same`;
+  const why = `: the clients ${after.stuck.join(', ')} are stuck on a dead connection`;
+  return `${changes}, but writes stay down${after.stuck.length > 0 ? why : ''}`;
+}
+
+/** Whether the interval of the difference, paired by seed, includes zero. */
+function isChance(totals: OutageResult['totals'], others: OutageResult['totals']): boolean {
+  const ended = (all: OutageResult['totals']) =>
+    all.map((each) => (each === Infinity ? null : each));
+  const { low, high, n } = pairedDifference(ended(totals), ended(others)) ?? { n: 0 };
+  return n === totals.length && low != null && high != null && low <= 0 && high >= 0;
+}
+
+/** Describes the first way in which the outages went differently; null if they went alike. */
+function changeOfCourse(before: readonly Outage[], after: readonly Outage[]): string | null {
+  if (after.length < before.length)
+    return `${after.length} ${after.length === 1 ? 'outage' : 'outages'} instead of ${before.length}`;
+  for (const [i, outage] of after.entries()) {
+    const earlier = before[i];
+    if (earlier?.kind !== outage.kind || earlier.to !== outage.to) return outcomeOf(outage);
+    for (const [place, { name, seconds }] of begunPhases(outage).entries()) {
+      const took = earlier.phases[place]?.seconds ?? null;
+      if (!differs(took, seconds)) continue;
+      const now = seconds === null ? 'does not end' : `takes ${formatSeconds(seconds)}`;
+      return `the ${name} phase ${now}${took === null ? '' : ` instead of ${formatSeconds(took)}`}`;
+    }
+  }
+  return null;
+}
+
+function differs(a: number | null, b: number | null): boolean {
+  if (a === null || b === null) return a !== b;
+  return Math.abs(a - b) > Math.max(NOTICEABLE_SECONDS, NOTICEABLE_SHARE * Math.min(a, b));
+}
+
+/** Says when the new primary took over, or else gives the outage's title. */
+function outcomeOf(outage: Outage): string {
+  const { phases, to, at } = outage;
+  const untilPromoted = phases.slice(0, phases.findIndex(({ name }) => name === 'promotion') + 1);
+  if (untilPromoted.length === 0 || untilPromoted.some(({ seconds }) => seconds === null))
+    return titleOf(outage);
+  const time = untilPromoted.reduce((sum, { seconds }) => sum + seconds!, at);
+  return `the ${outage.kind} happens, and ${to} is promoted at ${formatFixedSeconds(time, 1)}`;
+}
+
+const NO_RECOVERY = 'no recovery';
+
+function formatTotals(totals: readonly (number | null)[]): string {
+  const ended = totals.filter((each) => each !== null && each < Infinity) as number[];
+  if (ended.length === 0) return totals.includes(Infinity) ? NO_RECOVERY : 'no outage';
+  const mean = ended.reduce((sum, each) => sum + each, 0) / ended.length;
+  const of = ended.length < totals.length ? ` (in ${ended.length} of ${totals.length} runs)` : '';
+  return `${formatSeconds(mean)}${of}`;
+}

@@ -1,0 +1,79 @@
+/** Warns when a result reflects a limit of the set-up rather than the speed of the servers. */
+import { formatCount, formatNumber, formatPercent, formatSeconds } from '../kernel/format.ts';
+import { type Metrics, read } from '../measure/reading.ts';
+import { limitingResource, resourcesOf, SATURATED } from '../measure/utilization/resources.ts';
+import type { Warning } from '../measure/warnings.ts';
+import type { Scenario } from '../scenario/model.ts';
+import type { Run } from '../scenario/variants.ts';
+
+/** A cache is cold if this share of its reads fill it, and it grows by this share of its keys. */
+const FILLING_READS = 0.05;
+const GROWTH = 0.1;
+/** A recommended number of sessions leaves them this busy, so that few arrivals queue. */
+const COMFORTABLE = 0.7;
+
+export function limitWarnings(run: Run, metrics: Metrics): Warning[] {
+  return [
+    ...connectionLimits(run.scenario, metrics),
+    ...sessionLimits(run, metrics),
+    ...coldCaches(metrics),
+  ];
+}
+
+/** Names each server that rejected connections, which clients may see as any connection error. */
+function connectionLimits({ servers }: Scenario, metrics: Metrics): Warning[] {
+  const rejecting = read(metrics).all('servers.<server>.connections.refused');
+  return rejecting.flatMap(({ subject: server, value: refused }): Warning | [] => {
+    if (refused === 0) return [];
+    const limit = servers.get(server)!.settings.max_connections;
+    const text =
+      `${server} reached max_connections (${limit}) and rejected ${formatCount(refused)} ` +
+      `${refused === 1 ? 'connection' : 'connections'}; raise the setting, or open fewer`;
+    return { code: 'connection-limit', server, limit, refused, text };
+  });
+}
+
+/** Finds the open loops that fall behind for lack of sessions, while nothing else is saturated. */
+function sessionLimits({ scenario, warnings }: Run, metrics: Metrics): Warning[] {
+  return [...scenario.workload.clients.values()].flatMap(({ name, count }): Warning | [] => {
+    const own = read(metrics, `clients.${name}`);
+    const [offered, service] = [own.value('offered.tps'), own.value('latency.service.mean')];
+    if (offered === null || service === null || offered * service <= count) return [];
+    // A stable queue can reach the square root of its arrivals by chance.
+    if (!own.exceeds('unfinished', count + Math.sqrt(own.amount('latency.count')))) return [];
+    // One long stall, as in an outage, raises the mean without showing the usual service time.
+    const isStalled = own.all('outage.{read,write}').some(({ value }) => value > 1 + 10 * service);
+    const isKnown = warnings.some(
+      ({ code, what }) => code === 'unreachable-rate' && what === `workload.clients.${name}.rate`,
+    );
+    if (isStalled || isKnown) return [];
+    const limit = limitingResource(metrics, resourcesOf(metrics));
+    if (limit?.kind !== 'sessions' || limit.utilization < SATURATED) return [];
+    const text =
+      `${name} cannot reach its rate of ${formatNumber(offered)}/s with ${count} ` +
+      `${count === 1 ? 'session' : 'sessions'}: a transaction takes ${formatSeconds(service)}, ` +
+      `which allows ${formatNumber(count / service)}/s. No server is saturated; raise ` +
+      `workload.clients.${name}.count to about ${Math.ceil((offered * service) / COMFORTABLE)}`;
+    return { code: 'session-limit', clients: name, sessions: count, text };
+  });
+}
+
+/** Finds the caches that were still filling after the warm-up. A full cache gains no entries. */
+function coldCaches(metrics: Metrics): Warning[] {
+  const growing = read(metrics).ranked('caches.<cache>.keys_gained');
+  return growing.flatMap(({ subject: cache, value: gained }): Warning | [] => {
+    const own = read(metrics, `caches.${cache}`);
+    const reads = own.total('{hits,misses}');
+    const filling = Math.min(gained, own.amount('misses')) / reads;
+    // The number of entries that expire or are invalidated varies by about its square root.
+    const keys = own.amount('keys');
+    if (!(filling >= FILLING_READS && gained > Math.max(GROWTH * keys, 3 * Math.sqrt(keys))))
+      return [];
+    const text =
+      `the cache ${cache} starts empty and was still filling: ${formatPercent(filling)} of its ` +
+      `reads missed and added an entry, so its hit ratio of ` +
+      `${formatPercent(own.amount('hits') / reads)} is too low for a warm cache. Lengthen ` +
+      '`warmup` and `duration`';
+    return { code: 'cold-cache', cache, filling, text };
+  });
+}
