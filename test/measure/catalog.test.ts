@@ -69,7 +69,7 @@ describe('the catalog', () => {
     ['pgbouncer.other.waiting.max', false],
     ['pgbouncer.main.waiting', false],
     ['transactions.lookup.connect.mean', true],
-    ['servers.pg1.slots.A-b.retained_bytes.max', true],
+    ['servers.pg1.slots.A-b.retained_bytes.max', false],
     ['servers.pg1.cpu.utilization.max', true],
     ['servers.pg1.connections', true],
     ['latency.end', true],

@@ -17,6 +17,8 @@ import { CPU, WAIT_EVENTS } from '../../src/postgres/waits.ts';
 import { type Branch, History } from '../../src/postgres/wal/timeline.ts';
 import { WorkloadEvents } from '../../src/workload/events.ts';
 
+const IDLE_CARD = { bitsPerSecond: 1e9, burstBitsPerSecond: 1e9, sentBits: 0, creditBits: () => 0 };
+
 const NO_USE: DiskUsage = {
   at: 0,
   reads: 0,
@@ -246,6 +248,7 @@ export class Stage {
       addresses: this.addresses,
       isProxied: true,
       packets: this.packets,
+      network: { cardOf: () => IDLE_CARD, usedPaths: () => [] },
       faultVictims: options.victims ?? [],
       initialLeader: managed ? 0 : -1,
       leaderTtl: managed ? 30 * SECOND : null,

@@ -122,7 +122,8 @@ duration: 1s
 servers: {db: {}}
 cache: {redis: {}}
 workload:
-  transactions: {t: "\\\\set k random(1, 300)\\nSELECT abalance FROM pgbench_accounts WHERE aid = :k;"}
+  transactions:
+    t: "\\\\set k random(1, 300)\\nSELECT abalance FROM pgbench_accounts WHERE aid = :k;"
   clients: {app: {count: 4, rate: 500/s, run: t}}`;
   const [cold, warm] = [play(CACHED), play(CACHED, 'warmup=3s', 'duration=4s')];
   expect(warm.warning('cold-cache')).toBeUndefined();
@@ -136,7 +137,10 @@ duration: 25s
 servers: {db: {}, copy: {standby_of: db}}
 workload:
   clients:
-    patient: {rate: 5/s, run: simple-update, connect: {hosts: all, target_session_attrs: read-write}}
+    patient:
+      rate: 5/s
+      run: simple-update
+      connect: {hosts: all, target_session_attrs: read-write}
     prompt:
       rate: 5/s
       run: simple-update

@@ -174,10 +174,14 @@ describe('expectations in a scenario', () => {
       ...['failover.reconnect.max', 'promotions.count', 'switchover.count', 'reads.staleness.p50'],
       ...['servers.pg1.cpu.utilization', 'servers.pg1.buffers.written_by.bgwriter'],
       ...['servers.pg1.replication.replay_lag.bytes.max', 'servers.pg1.conflicts.bufferpin'],
-      ...['servers.pg1.tables.t.dead_tuples.max', 'servers.pg1.slots.s.retained_bytes.end'],
+      ...[
+        'servers.pg1.tables.pgbench_history.dead_tuples.max',
+        'servers.pg1.slots.pg2.retained_bytes.end',
+      ],
       ...['waits.IPC.SyncRep', 'waits.CPU', 'servers.pg1.connections.max', 'cost.monthly'],
     ];
-    load(minimal(`expect: [${names.map((name) => `${name} >= 0`).join(', ')}]`));
+    const servers = '{pg1: {}, pg2: {standby_of: pg1, slot: true}}';
+    load(minimal(`expect: [${names.map((name) => `${name} >= 0`).join(', ')}]`, servers));
   });
 
   test('an incomplete name gets a suggested completion', () => {

@@ -21,7 +21,8 @@ describe('an unused definition', () => {
     ['dns.d', '{}'],
     ['workload.transactions.t', '"SELECT 1;"'],
   ])('is reported in the variant that adds %s', (key, value) => {
-    expect(unused(`variants: {v: {set: {${key}: ${value}}}, w: {}}`)).toEqual([`v: ${key}`]);
+    const set = `{${key}: ${value}, workload.clients.app.run: select-only}`;
+    expect(unused(`variants: {v: {set: ${set}}, w: {}}`)).toEqual([`v: ${key}`]);
   });
 
   test('is printed with its variant and a `connect` value that removes the warning', () => {
@@ -34,7 +35,8 @@ describe('an unused definition', () => {
   });
 
   test('of the base may serve one variant, but not be tuned by another that bypasses it', () => {
-    const variants = `{uses: {set: {${connected}}}, tunes: {set: {odyssey.o.pool_size: 3}}, other: {}}`;
+    const tunes = 'tunes: {set: {odyssey.o.pool_size: 3}}';
+    const variants = `{uses: {set: {${connected}}}, ${tunes}, other: {}}`;
     expect(unused(`odyssey: {o: {server: db}}\nvariants: ${variants}`)).toEqual([
       'tunes: odyssey.o',
     ]);
@@ -97,7 +99,9 @@ test('a Citus worker with too few connections is reported before the run', () =>
   const text = (pool) => `
 servers: {front: {}, back: {postgresql: {max_connections: 13}}}
 citus: {coordinator: front, workers: [back], max_shared_pool_size: ${pool}}
-workload: {distribute: {pgbench_accounts: aid}, clients: {app: {count: 12, run: select-only, connect: front}}}`;
+workload:
+  distribute: {pgbench_accounts: aid}
+  clients: {app: {count: 12, run: select-only, connect: front}}`;
   expect(warned(text(11), 'likely-mistake')).toEqual(['base: citus.workers']);
   expect(warned(text(10), 'likely-mistake')).toEqual([]);
 });
@@ -110,11 +114,14 @@ servers: {db: {}, copy-1: {standby_of: db, slot: true}, x: {}, y: {}}
 logical: {feed: {publisher: db, subscribers: [x, y]}}
 workload: {clients: {app: {rate: 20/s}}}
 `;
+  const MESH = 'postgresql: {wal_level: logical}\nmulti_primary: {servers: [a, b]}';
   const SHARDED = `
 duration: 50ms
 servers: {front: {}, back: {replicas: 2}}
 citus: {coordinator: front, workers: [back]}
-workload: {distribute: {pgbench_accounts: aid}, clients: {app: {rate: 20/s, run: select-only, connect: front}}}
+workload:
+  distribute: {pgbench_accounts: aid}
+  clients: {app: {rate: 20/s, run: select-only, connect: front}}
 `;
 
   test.each([
@@ -139,7 +146,7 @@ workload: {distribute: {pgbench_accounts: aid}, clients: {app: {rate: 20/s, run:
     SHARDED,
     `duration: 50ms\n${minimal('patroni: {}', PAIR)}`,
     `duration: 50ms\n${minimal('cloudnative_pg: {}', PAIR)}`,
-    `duration: 50ms\n${minimal('postgresql: {wal_level: logical}\nmulti_primary: {servers: [a, b]}', '{a: {}, b: {}}')}`,
+    `duration: 50ms\n${minimal(MESH, '{a: {}, b: {}}')}`,
   ])('is accepted if a run reports it (%#)', (text) => {
     const named = Object.keys(simulate(load(text).runs[0]).metrics).filter((name) =>
       /\.slots\..*\.active$|^subscriptions.*\.lag\.max$|^sharding\.nodes\./.test(name),

@@ -211,8 +211,8 @@ function stuckIn(runs: readonly RunResult[]) {
 }
 
 /**
- * Adds the remedy for stuck clients to an alternative, whose effect they would hide. Returns nothing
- * if no client is stuck, or if the remedy is one of the `suggested` alternatives anyway.
+ * Adds the remedy for stuck clients to an alternative, whose effect they would hide. Returns
+ * nothing if no client is stuck, or if the remedy is one of the `suggested` alternatives anyway.
  */
 function unstuck({ set, runs }: Tried, suggested: readonly Settings[]): Omit<Tried, 'runs'>[] {
   if (typeof runs === 'string') return [];

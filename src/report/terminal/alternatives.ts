@@ -82,8 +82,8 @@ function isChance(totals: OutageResult['totals'], others: OutageResult['totals']
 
 /** Describes the first way in which the outages went differently; null if they went alike. */
 function changeOfCourse(before: readonly Outage[], after: readonly Outage[]): string | null {
-  if (after.length < before.length)
-    return `${after.length} ${after.length === 1 ? 'outage' : 'outages'} instead of ${before.length}`;
+  const count = `${after.length} ${after.length === 1 ? 'outage' : 'outages'}`;
+  if (after.length < before.length) return `${count} instead of ${before.length}`;
   for (const [i, outage] of after.entries()) {
     const earlier = before[i];
     if (earlier?.kind !== outage.kind || earlier.to !== outage.to) return outcomeOf(outage);

@@ -34,7 +34,8 @@ export function statementLines({ statements = [] }: RunResult, style: Style): st
       const facts =
         `${formatCount(calls)} ${calls === 1 ? 'call' : 'calls'}, ` +
         `mean ${formatValue(time / calls, 'seconds')}, ` +
-        `${transactions.length > 0 ? `in ${listed(transactions, 3)} ` : ''}on ${listed(servers, 3)}`;
+        (transactions.length > 0 ? `in ${listed(transactions, 3)} ` : '') +
+        `on ${listed(servers, 3)}`;
       const share = formatValue(time / total, 'fraction').padStart(INDENT - 2);
       return [
         `${share}  ${fitted(query.replace(/\s+/g, ' '))}`,

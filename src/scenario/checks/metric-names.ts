@@ -31,8 +31,9 @@ export function knownMetric(name: string, scope: MetricScope): MetricVerdict {
   if (guess !== undefined) return { known: false, nearest: guess };
   const candidates = candidatesFor(name, scope);
   const longer = candidates.find((each) => each.startsWith(`${name}.`));
-  const why = unknownSubject(name, scope);
-  return { known: false, nearest: nearest(name, candidates) ?? longer, ...(why && { why }) };
+  return (
+    unknownSubject(name, scope) ?? { known: false, nearest: nearest(name, candidates) ?? longer }
+  );
 }
 
 /** Replaces a TOAST table, a compressed chunk or a table-sync slot in a name by its owner. */
@@ -43,7 +44,7 @@ function ofOwner(name: string): string {
 }
 
 /** Describes the object that a well-formed metric names and the scenario lacks; null if none. */
-function unknownSubject(name: string, scope: MetricScope): string | null {
+function unknownSubject(name: string, scope: MetricScope): MetricVerdict | null {
   const parts = name.split('.');
   for (const { metric, segments } of ACCEPTED) {
     const wrong = segments.findIndex((segment, i) => !segment.allows(parts[i] ?? '', scope));
@@ -57,7 +58,14 @@ function unknownSubject(name: string, scope: MetricScope): string | null {
     if (!isWellFormed || wrong >= parts.length) continue;
     const quoted = listed(names.map((each) => `"${each}"`));
     const others = names.length > 1 ? `there are ${quoted}` : `there is ${quoted || 'none'}`;
-    return `no ${kind.noun} "${parts[wrong]}"; ${others}`;
+    const near = nearest(parts[wrong]!, names);
+    const mended = near && parts.map((part, i) => (i === wrong ? near : part)).join('.');
+    const why = `no ${kind.noun} "${parts[wrong]}"; ${others}`;
+    return {
+      known: false,
+      why,
+      nearest: mended && acceptedName(mended, scope) ? mended : undefined,
+    };
   }
   return null;
 }
