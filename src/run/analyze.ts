@@ -41,7 +41,8 @@ export function analyzeTransaction(
     execution: (client) => once.by(client),
   };
   const scripts = new Map([[transaction, script]]);
-  const { sim } = buildWorld({ ...scenario, workload, faults: [] }, scenario.seed, scripts);
+  const analyzed = { ...scenario, workload, faults: [] };
+  const { sim } = buildWorld(analyzed, scenario.seed, scripts, scenario);
   while (!once.isDone && sim.now < TIME_LIMIT) sim.run(sim.now + SECOND);
   return once.usages;
 }

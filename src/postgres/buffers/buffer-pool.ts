@@ -307,7 +307,7 @@ export class BufferPool extends BufferHeaders {
 }
 
 /** About 0.618 times a number, with no factor in common: its multiples visit every remainder. */
-function coprimeNear(count: number): number {
+export function coprimeNear(count: number): number {
   let step = Math.max(1, Math.floor(count * 0.618));
   while (greatestCommonDivisor(step, count) > 1) step++;
   return step;

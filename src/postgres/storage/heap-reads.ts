@@ -120,6 +120,11 @@ export class HeapReads {
   *page(block: number) {
     const { storage, wait, how, readAhead } = this;
     wait.buffers.accesses++;
+    if (storage.census !== null) {
+      if (this.bitmap) storage.census.count(this.pageAt(block));
+      else storage.census.countScanned(this.pageAt(block), this.ring !== null);
+      return 0;
+    }
     if (readAhead) return yield* storage.read(this.pageAt(block), wait, this.ring, readAhead);
     if (this.advised) {
       yield* this.advised.arrive(block, this.end);

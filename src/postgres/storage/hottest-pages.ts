@@ -1,7 +1,7 @@
 /**
- * Estimates which pages a long-running server has in memory: the most used ones. With uniformly
- * distributed keys, a page's use is proportional to the number of rows reached through it, so upper
- * index levels come first, then leaves, then heap pages. A table without an index is assumed to be
+ * Ranks pages without knowing the load, for data that fits in memory. With uniformly distributed
+ * keys, a page's use is proportional to the number of rows reached through it, so upper index
+ * levels come first, then leaves, then heap pages. A table without an index is assumed to be
  * append-only, so only its last page counts.
  */
 import { type Page, pageOf } from '../buffers/page.ts';

@@ -4,6 +4,7 @@ import type { StorageBackend } from '../../storage/backend.ts';
 import type { CostProfile } from '../costs.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { Lsn } from '../lsn.ts';
+import type { PageUse } from '../steady/page-groups.ts';
 import type { Wal } from '../wal/wal.ts';
 
 /** The kind of process that wrote a page out of shared buffers. */
@@ -28,4 +29,6 @@ export interface StorageOwner {
 export interface StorageStart {
   readonly buffers: 'warm' | 'cold';
   readonly osCache: 'warm' | 'cold';
+  /** Returns how the load uses the pages, or null for evenly. Called only if they do not fit. */
+  pageUse?(exceedsMemory: boolean): readonly PageUse[] | null;
 }

@@ -53,7 +53,7 @@ export class PageCache {
   readonly oneOf: number;
   private made: OperatingSystemCache | null = null;
   /** Each server's initially cached pages, computed on first use of the cache. */
-  private warm: (() => Float64Array)[] = [];
+  private warm: (() => ArrayLike<Page>)[] = [];
   private readonly sim: Simulation;
   private readonly host: Host;
   private readonly store: DiskPages;
@@ -112,7 +112,7 @@ export class PageCache {
   }
 
   /** Registers a server's initially cached pages, hottest first. */
-  add(hottest: () => Float64Array): void {
+  add(hottest: () => ArrayLike<Page>): void {
     this.warm.push(hottest);
   }
 

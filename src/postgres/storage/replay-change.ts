@@ -21,6 +21,10 @@ export function replayChange(
   const { pool, sampled } = storage;
   const page = storage.pageOf(changed);
   if (storage.isSeparated) return replayIfCached(storage, page, lsn);
+  if (storage.census !== null) {
+    storage.census.count(changed);
+    return 'changed';
+  }
   if (sampled?.isOutside(page)) {
     return isWhole || sampled.use(page, null) ? 'changed' : 'absent';
   }

@@ -20,18 +20,19 @@ import type { ReadAhead } from '../buffers/read-ahead.ts';
 import type { BufferRing } from '../buffers/rings.ts';
 import type { Table, TablePage } from '../heap/relation.ts';
 import type { Lsn } from '../lsn.ts';
+import type { PageCensus } from '../steady/page-census.ts';
 import { BUFFER_IO, CPU, DATA_FILE_READ, DATA_FILE_WRITE, type WaitState } from '../waits.ts';
 import { MAP_RELATIONS } from '../wal/contents.ts';
 import type { PageLsns } from '../wal/full-page-images.ts';
 import type { Fork, RegisteredBlock, WalRecord } from '../wal/wal-record.ts';
 import type { Database } from './database.ts';
-import { hottestPages } from './hottest-pages.ts';
 import type { PageWriter, StorageOwner, StorageStart } from './owner.ts';
 import type { PageCache } from './page-cache.ts';
 import { PageReads } from './page-reads.ts';
 import { IN_BUFFERS, IN_PAGE_CACHE, ON_DISK, SampledPages } from './sampled-pages.ts';
 import { TableFiles } from './table-files.ts';
 import { WalBeforePages } from './wal-before-pages.ts';
+import { warmCaches } from './warm-caches.ts';
 
 /** Relation files of one server, forks included. */
 const FILES_PER_SERVER = 16_384;
@@ -66,6 +67,8 @@ export class Storage {
   claimCost = 0;
   /** Replaces a table's page LSNs in deciding on full-page images; set by a steady start. */
   pageLsns: ((table: Table) => PageLsns) | null = null;
+  /** Set in the pilot of a warm start: every access is counted there, and is a hit. */
+  census: PageCensus | null = null;
   /** Fires when a page read or a victim's write completes. */
   private done: Signal;
   private start: StorageStart | null;
@@ -124,26 +127,9 @@ export class Storage {
    */
   begin(): void {
     if (this.start === null) return;
-    const { buffers, osCache } = this.start;
+    const { start } = this;
     this.start = null;
-    const { pool, cache, sampled } = this;
-    const isFollowed = sampled ? (page: Page) => !sampled.isOutside(page) : null;
-    const hottest = (limit: number) =>
-      hottestPages(this.tables, limit, (relation) => this.fileOf(relation), isFollowed);
-    if (buffers === 'warm') pool.warm(hottest(pool.size));
-    if (osCache === 'cold') return;
-    const inPool = buffers === 'warm' ? pool.size : 0;
-    const { localCache } = this.reads;
-    const cached = (capacity: number) => {
-      const all = hottest(inPool + capacity);
-      const beyondPool = all.subarray(inPool); // pool hits never reach the page cache
-      const pages = new Float64Array(all.length);
-      pages.set(beyondPool);
-      pages.set(all.subarray(0, inPool), beyondPool.length);
-      return pages;
-    };
-    if (!this.isSeparated) cache.add(() => cached(cache.capacity));
-    else localCache?.warm(cached(localCache.capacity));
+    warmCaches(this, start);
   }
 
   /** Discards shared memory. Page LSNs are kept, to tell which pages redo must change. */
@@ -173,6 +159,10 @@ export class Storage {
    * after it.
    */
   touch(pages: readonly TablePage[], from = 0): number {
+    if (this.census !== null) {
+      for (let i = from; i < pages.length; i++) this.census.count(pages[i]!);
+      return pages.length;
+    }
     const pool = this.sampled ?? this.pool;
     let used = from;
     while (used < pages.length && pool.touch(this.pageOf(pages[used]!))) used++;
@@ -182,6 +172,10 @@ export class Storage {
 
   /** Accesses one page, optionally through a ring. Returns false if it is not in shared buffers. */
   use(wanted: TablePage, ring: BufferRing | null): boolean {
+    if (this.census !== null) {
+      this.census.count(wanted);
+      return true;
+    }
     const { pool, sampled } = this;
     const page = this.pageOf(wanted);
     if (sampled) return sampled.use(page, ring);
@@ -381,6 +375,7 @@ export class Storage {
   }
 
   private dirty({ blocks }: WalRecord, lsn: number): void {
+    if (this.census !== null) return;
     const { pool, sampled } = this;
     for (let i = 0; i < blocks.length; i++) {
       const { relation, block, fork } = blocks[i]!;

@@ -16,16 +16,18 @@ import {
 } from '../../scenario/resolve/managed-cluster.ts';
 import { buildInstances } from './instances.ts';
 import { buildVolumes } from './volumes.ts';
+import type { PageUseOf } from './warm-start.ts';
 
 export function buildCluster(
   context: ServerContext,
   events: HaEvents,
   scenario: Scenario,
   hosts: ReadonlyMap<string, Host>,
+  pageUse?: PageUseOf,
 ): Cluster {
   const { network } = context;
   const volumes = buildVolumes(context, scenario, hosts);
-  const instances = buildInstances(context, scenario, hosts, volumes);
+  const instances = buildInstances(context, scenario, hosts, volumes, pageUse);
   if (!managerOf(scenario).manager) return { instances, volumes, manager: null, leadership: null };
   const { servers } = scenario;
   const fenceAgents = buildFenceAgents(network, events, scenario, managedOnly(servers, instances));

@@ -18,12 +18,14 @@ import { SemiSync, type SemiSyncSettings } from '../../replication/semi-sync.ts'
 import { SharedVolume } from '../../replication/shared-volume.ts';
 import type { Scenario, Server as ServerSpec } from '../../scenario/model.ts';
 import { createSlots } from './slots.ts';
+import type { PageUseOf } from './warm-start.ts';
 
 export function buildInstances(
   context: ServerContext,
   scenario: Scenario,
   hosts: ReadonlyMap<string, Host>,
   volumes: ReadonlyMap<string, RunningVolume>,
+  pageUse?: PageUseOf,
 ): Map<string, Instance> {
   const shared = new Map<string, SharedVolume>();
   const instances = new Map<string, Instance>();
@@ -57,7 +59,7 @@ export function buildInstances(
       costs,
       database,
       pageCache,
-      start,
+      start: { pageUse: (exceedsMemory) => pageUse?.(name, exceedsMemory) ?? null, ...start },
       ...(backend && { backend }),
     });
     const instance = new Instance(server, spec.applicationName);

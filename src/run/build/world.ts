@@ -23,6 +23,7 @@ import { faultVictims, faultWorld } from './faults.ts';
 import { buildMachines } from './machines.ts';
 import { recoveryBound } from './recovery-bound.ts';
 import { startAsAsked } from './steady-start.ts';
+import { type PageUseOf, pageUseOf } from './warm-start.ts';
 import { buildClients } from './workload.ts';
 
 export interface World {
@@ -34,16 +35,28 @@ export interface World {
   readonly view: BuiltComponents['view'];
 }
 
-/** Builds a scenario's world. If given, `own` replaces the scenario's scripts. */
+/**
+ * Builds a scenario's world. If given, `own` replaces the scenario's scripts, and the load of
+ * `earlier` is the one that has warmed the caches.
+ */
 export function buildWorld(
   scenario: Scenario,
   seed: number,
   own?: ReadonlyMap<string, Script>,
+  earlier: Scenario = scenario,
 ): World {
-  return startAsAsked(scenario, (each) => assemble(each, each === scenario ? seed : seed + 1, own));
+  const pageUse = pageUseOf(earlier, assemble);
+  return startAsAsked(scenario, (each) =>
+    assemble(each, each === scenario ? seed : seed + 1, own, pageUse),
+  );
 }
 
-function assemble(scenario: Scenario, seed: number, own?: ReadonlyMap<string, Script>): World {
+function assemble(
+  scenario: Scenario,
+  seed: number,
+  own?: ReadonlyMap<string, Script>,
+  pageUse?: PageUseOf,
+): World {
   const sim = new Simulation(seed);
   const { network, hosts } = buildMachines(sim, scenario);
   const postgres = new PostgresEvents(sim.trace);
@@ -52,7 +65,7 @@ function assemble(scenario: Scenario, seed: number, own?: ReadonlyMap<string, Sc
   const faults = new FaultEvents(sim.trace);
   const history = new History();
   const servers = { sim, network, events: postgres, history };
-  const cluster = buildCluster(servers, ha, scenario, hosts);
+  const cluster = buildCluster(servers, ha, scenario, hosts, pageUse);
   const usedEndpoints = endpointsUsed(scenario, clientTargets(scenario));
   const components = buildComponents({ ...servers, ha, hosts, cluster, usedEndpoints }, scenario);
   const scripts = own ?? buildScripts(scenario);

@@ -1,0 +1,115 @@
+/**
+ * Chooses the pages that a long-lasting load leaves in shared buffers and in the cache below them.
+ *
+ * A cache keeps a page for about the same time after its last uses, whichever page it is. That time
+ * follows from the cache's size, and gives the share of each group of pages that is cached (Che's
+ * approximation). A page that was read into shared buffers lately is in the lower cache as well.
+ */
+import { exp } from '../../kernel/index.ts';
+import { type Page, pageOf } from '../buffers/page.ts';
+import { firstTime } from './cycle.ts';
+import type { PageGroup } from './page-groups.ts';
+
+/** The natural logarithms of the shortest and longest times, in seconds, that a page stays. */
+const [SHORTEST, LONGEST] = [-15, 75];
+
+/** A group's pages that shared buffers hold, and the number drawn from it so far. */
+interface Drawn {
+  readonly group: PageGroup;
+  readonly first: Page;
+  readonly buffered: Page[];
+  count: number;
+}
+
+export class CachedPages {
+  private readonly groups: readonly Drawn[];
+  private readonly oneOf: number;
+  private readonly isFollowed: ((page: Page) => boolean) | null;
+
+  /** With sampling, capacities count only the one page in `oneOf` that `isFollowed`. */
+  constructor(
+    groups: readonly PageGroup[],
+    fileOf: (relation: number) => number,
+    oneOf: number,
+    isFollowed: ((page: Page) => boolean) | null,
+  ) {
+    this.groups = groups.map((group) => {
+      return { group, first: pageOf(fileOf(group.relation), 0), buffered: [], count: 0 };
+    });
+    this.oneOf = oneOf;
+    this.isFollowed = isFollowed;
+  }
+
+  /** Returns at most `capacity` pages for shared buffers, hottest first. Call it first. */
+  inBuffers(capacity: number): Page[] {
+    const wanted = ({ group }: Drawn, time: number) =>
+      group.size * cachedShare(group.bufferedRate * time);
+    const time = this.retention(capacity, wanted);
+    let free = capacity;
+    const fill = (each: Drawn, until: number) => {
+      free -= this.draw(each, until, free, each.buffered);
+    };
+    for (const each of this.groups) fill(each, wanted(each, time));
+    for (const each of this.groups) fill(each, each.group.size);
+    const pages: Page[] = [];
+    for (const { buffered } of this.groups) for (const page of buffered) pages.push(page);
+    return pages;
+  }
+
+  /** Returns at most `capacity` pages for the cache below shared buffers, hottest first. */
+  belowBuffers(capacity: number): Page[] {
+    const reached = ({ group, count }: Drawn, time: number) =>
+      Math.max(count, group.size * cachedShare(group.rate * time));
+    // A buffer's page was read as long ago as the group's buffers divided by its misses per second.
+    const doubled = ({ group, count }: Drawn, time: number) =>
+      count && count * (1 - exp((-time * group.rate * (group.size - count)) / count));
+    const time = this.retention(
+      capacity,
+      (each, time) => reached(each, time) - each.count + doubled(each, time),
+    );
+    const copies = this.groups.map((each) => Math.round(doubled(each, time) / this.oneOf));
+    const pages: Page[] = [];
+    const fill = (each: Drawn, until: number) =>
+      this.draw(each, until, capacity - pages.length, pages);
+    const copy = (some: readonly Page[]) => {
+      for (const page of some) if (pages.length < capacity) pages.push(page);
+    };
+    const used = this.groups.filter(({ group }) => group.rate > 0);
+    for (const each of used) fill(each, reached(each, time));
+    for (const [i, { buffered }] of used.entries()) copy(buffered.slice(0, copies[i]));
+    for (const each of used) fill(each, each.group.size);
+    for (const [i, { buffered }] of used.entries()) copy(buffered.slice(copies[i]));
+    const unused = this.groups.slice(used.length);
+    for (const each of unused) fill(each, each.group.size);
+    for (const { buffered } of unused) copy(buffered);
+    return pages;
+  }
+
+  /** Returns the seconds for which a cache keeps pages, if each group then has `held` in it. */
+  private retention(capacity: number, held: (each: Drawn, time: number) => number): number {
+    const isFull = (log: number) => {
+      const time = exp(SHORTEST + log);
+      return this.groups.reduce((sum, each) => sum + held(each, time), 0) >= capacity * this.oneOf;
+    };
+    return exp(SHORTEST + firstTime(LONGEST - SHORTEST, isFull));
+  }
+
+  /** Draws until a group has given `until` pages or `most` were added. Returns the number added. */
+  private draw(each: Drawn, until: number, most: number, pages: Page[]): number {
+    const { isFollowed } = this;
+    const end = Math.round(until);
+    let added = 0;
+    for (; each.count < end && added < most; each.count++) {
+      const page = each.first + each.group.next();
+      if (isFollowed !== null && !isFollowed(page)) continue;
+      pages.push(page);
+      added++;
+    }
+    return added;
+  }
+}
+
+/** Returns the probability that a page is cached if it is used `uses` times per retention time. */
+function cachedShare(uses: number): number {
+  return uses > 50 ? 1 : 1 - exp(-uses);
+}

@@ -1,0 +1,181 @@
+/**
+ * Finds out which pages a scenario's load uses on each server, for caches that start warm.
+ *
+ * Each client group runs alone in a short pilot, without pauses, on servers whose pages cost no
+ * I/O. Its accesses then count in proportion to its mean rate in the scenario. The pilots have a
+ * seed of their own, so every run of a scenario starts with the same pages.
+ */
+import { distributionOf } from '../../hardware/presets/laws.ts';
+import { MILLISECOND, type Nanoseconds, SECOND, toSeconds } from '../../kernel/index.ts';
+import { type CensusResult, PageCensus } from '../../postgres/steady/page-census.ts';
+import type { PageUse } from '../../postgres/steady/page-groups.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { scheduleOf, unscheduled } from '../../scenario/offered-load.ts';
+import { buildScripts } from '../../scenario/scripts.ts';
+import type { ClientGroup, WeightedTransaction } from '../../scenario/workload-model.ts';
+import { meanLevel } from '../../workload/load-curve.ts';
+import type { Script } from '../../workload/script.ts';
+import type { World } from './world.ts';
+
+const SEED = 0x5eed_cafe;
+const SESSIONS = 16;
+const STEP: Nanoseconds = 2 * MILLISECOND;
+const LONGEST: Nanoseconds = 30 * SECOND;
+/** A pilot ends after this many transactions, or this many page accesses on one server. */
+const TRANSACTIONS = 4000;
+const ACCESSES = 100_000;
+/** The multiples of those limits that it goes on to while it keeps finding popular pages. */
+const EXTENSIONS = [1, 3, 9];
+/** It goes on if at least this many such pages are new per transaction. */
+const UNRESOLVED = 0.02;
+/** Transactions below this share of a mix get another pilot. */
+const RARE = 0.005;
+/** A factor that ranks pages after all that the lasting load uses, but before unused ones. */
+const NEGLIGIBLE = 1e-9;
+const REMEMBERED = 64;
+
+/** Returns the use of a server's pages; null if it is known to be even. */
+export type PageUseOf = (server: string, exceedsMemory: boolean) => PageUse[] | null;
+
+type Build = (scenario: Scenario, seed: number, scripts: ReadonlyMap<string, Script>) => World;
+
+interface Pilot {
+  readonly servers: ReadonlyMap<string, CensusResult>;
+  readonly transactions: number;
+  /** The mean seconds per transaction. */
+  readonly latency: number;
+}
+
+/** Pilots by their scenario, so that the trials of a hunt and the seeds of a run share them. */
+const remembered = new WeakMap<object, Map<string, Pilot>>();
+
+/** Returns a function that runs the pilots when a server first needs them. */
+export function pageUseOf(scenario: Scenario, build: Build): PageUseOf {
+  const { clients, transactions } = scenario.workload;
+  const known = new Map<boolean, { pilot: Pilot; weight: number }[]>();
+  let scripts: ReadonlyMap<string, Script> | undefined;
+  const start = (alone: Scenario) => {
+    scripts ??= buildScripts(scenario);
+    return build(alone, SEED, scripts);
+  };
+  const measure = (isThorough: boolean) =>
+    [...clients.values()].flatMap((group) => {
+      const parts = partsOf(group.run).map((run) => ({
+        share: weightOf(run) / weightOf(group.run),
+        pilot: recall(aloneIn(scenario, { ...group, run }), isThorough, start),
+      }));
+      const latency = parts.reduce((sum, { share, pilot }) => sum + share * pilot.latency, 0);
+      const rate = Math.max(NEGLIGIBLE, lastingRate(scenario, group, latency));
+      return parts.map(({ share, pilot }) => ({
+        pilot,
+        weight: (share * rate) / pilot.transactions,
+      }));
+    });
+  return (server, exceedsMemory) => {
+    const isBuiltin = ({ transaction }: WeightedTransaction) =>
+      transactions.get(transaction)!.kind === 'builtin';
+    if (!exceedsMemory && [...clients.values()].every(({ run }) => run.every(isBuiltin)))
+      return null;
+    if (!known.has(exceedsMemory)) known.set(exceedsMemory, measure(exceedsMemory));
+    const { primary } = scenario.servers.get(server)!;
+    const cluster = [...scenario.servers.values()].filter((each) => each.primary === primary);
+    // Free space goes to what the cluster's other servers read.
+    return known.get(exceedsMemory)!.flatMap(({ pilot, weight }) =>
+      cluster.map(({ name }) => ({
+        weight: name === server ? weight : weight * NEGLIGIBLE,
+        files: pilot.servers.get(name)!.files,
+      })),
+    );
+  };
+}
+
+function weightOf(run: readonly WeightedTransaction[]): number {
+  return run.reduce((sum, { weight }) => sum + weight, 0);
+}
+
+/** Divides a mix so that a pilot of each part sees all of its transactions. */
+function partsOf(run: readonly WeightedTransaction[]): (readonly WeightedTransaction[])[] {
+  const total = weightOf(run);
+  if (total === 0) return [];
+  const rare = run.filter(({ weight }) => weight < RARE * total);
+  if (rare.length === run.length) return [run];
+  return [run.filter((each) => !rare.includes(each)), ...partsOf(rare)];
+}
+
+/** Returns a group's mean transactions per second; 0 for a job that does not recur. */
+function lastingRate({ duration }: Scenario, group: ClientGroup, latency: number): number {
+  const { job, rate, count, every, think } = group;
+  if (job && !job.cycle) return 0;
+  const period = job?.cycle?.period;
+  if (job?.lasts === null) return (count * job.times.length) / toSeconds(period!);
+  const level = meanLevel(scheduleOf(group), 0, period ?? duration);
+  if (rate !== null) return level;
+  const pause = toSeconds(think ? distributionOf(think).mean : 0);
+  return level / Math.max(latency + pause, toSeconds(every ?? 0));
+}
+
+/** Returns the scenario of a pilot: only `group`, working from the start without pauses. */
+function aloneIn(scenario: Scenario, group: ClientGroup): Scenario {
+  const { workload } = scenario;
+  const hasKeysPerSession = group.run.some(({ transaction }) => {
+    const spec = workload.transactions.get(transaction)!;
+    return spec.kind === 'script' && spec.script.includes(':client_id');
+  });
+  const isOnce = group.job?.lasts === null && !group.job.cycle;
+  const alone: ClientGroup = {
+    ...unscheduled(group),
+    ...{ rate: null, think: null, every: null, starts: 0, ends: null },
+    count: hasKeysPerSession ? group.count : Math.min(group.count, SESSIONS),
+    ...(isOnce && { job: { times: [0], cycle: null, lasts: null } }),
+  };
+  const start = { buffers: 'cold', osCache: 'cold', xidAge: 0, areImagesLogged: true } as const;
+  const servers = [...scenario.servers].map(([name, server]) => {
+    const settings = { ...server.settings, autovacuum: false };
+    return [name, { ...server, settings, start }] as const;
+  });
+  return {
+    ...scenario,
+    ...{ seed: SEED, duration: LONGEST, warmup: 0, faults: [], bufferSample: 'off' },
+    servers: new Map(servers),
+    workload: { ...workload, clients: new Map([[group.name, alone]]) },
+  };
+}
+
+/** Runs a pilot, unless the same one has run before. */
+function recall(alone: Scenario, isThorough: boolean, start: (alone: Scenario) => World): Pilot {
+  const { plans, transactions } = alone.workload;
+  const pilots = remembered.get(plans ?? transactions) ?? new Map<string, Pilot>();
+  remembered.set(plans ?? transactions, pilots);
+  const key = JSON.stringify([isThorough, alone], (_, value) => {
+    if (value === plans) return null;
+    if (value instanceof Map || value instanceof Set) return [...value];
+    return typeof value === 'bigint' ? `${value}n` : value;
+  });
+  if (!pilots.has(key)) {
+    if (pilots.size >= REMEMBERED) pilots.clear();
+    const [group] = alone.workload.clients.values();
+    pilots.set(key, runPilot(start(alone), group!, isThorough));
+  }
+  return pilots.get(key)!;
+}
+
+function runPilot({ sim, cluster, observed }: World, group: ClientGroup, isThorough: boolean) {
+  const { acknowledged, failed } = observed.workload;
+  const sessions = Math.max(1, group.count);
+  const finished = () => acknowledged.count + failed.count;
+  const censuses = [...cluster.instances].map(([name, { server }]) => {
+    server.storage.census = new PageCensus(sim, server.storage.tables, () => finished() / sessions);
+    return { name, census: server.storage.census };
+  });
+  let servers = new Map<string, CensusResult>();
+  for (const factor of EXTENSIONS) {
+    const enough = group.job ? sessions : factor * TRANSACTIONS;
+    const isCheap = () => censuses.every(({ census }) => census.accesses < factor * ACCESSES);
+    while (sim.now < LONGEST && finished() < enough && isCheap()) sim.run(sim.now + STEP);
+    servers = new Map(censuses.map(({ name, census }) => [name, census.result()]));
+    const isResolved = ({ unresolved }: CensusResult) => unresolved <= UNRESOLVED * finished();
+    if (!isThorough || [...servers.values()].every(isResolved)) break;
+  }
+  const transactions = finished() + sessions / 2;
+  return { servers, transactions, latency: (toSeconds(sim.now) * sessions) / transactions };
+}
