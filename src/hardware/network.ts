@@ -24,7 +24,7 @@ import type { Host } from './host.ts';
 export const SEGMENT_BYTES = 1448;
 
 /** IP and TCP headers with timestamps. */
-const HEADER_BYTES = 52;
+export const HEADER_BYTES = 52;
 
 /** The probability that at least one of several things happens. */
 function anyOf(times: number, probability: number): number {

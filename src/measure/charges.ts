@@ -27,6 +27,8 @@ export type Usage =
   | { readonly kind: 'level'; read(metrics: ReadonlyMap<string, number | null>): number }
   /** A running total, whose rate after the warm-up is taken to last all month. */
   | { readonly kind: 'counter'; read(): number }
+  /** Like `counter`, for an estimate: `start` returns a function that gives the total since. */
+  | { readonly kind: 'estimate'; start(): () => number }
   /** The vCPU hours that a host uses above `baseline`, a utilization from 0 to 1. */
   | {
       readonly kind: 'cpu-surplus';

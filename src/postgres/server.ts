@@ -111,6 +111,8 @@ export class Server implements Listener<WireMessage> {
   readonly temporary = { files: 0, pages: 0, open: 0 };
   /** The WAL messages sent to physical standbys. */
   readonly streamed = { bytes: 0, requests: 0 };
+  /** The bytes of WAL in `streamed`, by the host that they went to. */
+  readonly streamedTo = new Map<Host, number>();
   locks: LockManager;
   /** The queues of contended lightweight locks. */
   sharedLocks: SharedLocks;

@@ -283,6 +283,9 @@ export class WalSender implements Candidate, SlotOwner {
     this.endpoint.send(message, bytes);
     this.server.streamed.bytes += bytes;
     this.server.streamed.requests++;
+    const { streamedTo } = this.server;
+    const { host } = this.endpoint.peer;
+    streamedTo.set(host, (streamedTo.get(host) ?? 0) + bytes - WAL_HEADER_BYTES);
     if (end === flushed && this.branch === wal.branch) this.streaming = true;
     context.events.sent.emit(this.standby, end);
     return true;

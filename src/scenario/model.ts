@@ -111,6 +111,8 @@ export interface HostSpec {
   readonly host: string;
   /** False for a host created implicitly for one server, pooler or DCS member. */
   readonly named: boolean;
+  /** Set for an HA manager's own host: whether the file chose its hardware or left it `small`. */
+  readonly forManager?: 'chosen' | 'small';
 }
 
 export interface Server {

@@ -89,7 +89,7 @@ export async function play(postgres: PlanningServer, played: Played) {
   };
 }
 
-async function planned(postgres: PlanningServer, text: string): Promise<Scenario> {
+export async function planned(postgres: PlanningServer, text: string): Promise<Scenario> {
   let request: PlanRequest | undefined;
   const note = (asked: PlanRequest) => {
     request = asked;

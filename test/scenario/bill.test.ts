@@ -13,14 +13,19 @@ import { formatProblem } from '../../src/scenario/problem.ts';
 const GIB = 2 ** 30;
 const SECONDS_PER_MONTH = 730 * 3600;
 
-function load(topology: string, clients = 'zone: a, connect: pg1', file = '') {
+function load(
+  topology: string,
+  clients = 'zone: a, connect: pg1',
+  file = '',
+  pgbench = { scale: 10, builtin: 'tpcb-like' },
+) {
   const text = `${topology.trim()}
 duration: 3s
 warmup: 1s
 network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1, far: us-west-2}}
 workload:
-  pgbench: {scale: 10}
-  transactions: {t: {builtin: tpcb-like}}
+  pgbench: {scale: ${pgbench.scale}}
+  transactions: {t: {builtin: ${pgbench.builtin}}}
   clients: {app: {count: 4, rate: 100/s, run: t, ${clients}}}
 `;
   return loadScenario(text, { readFile: () => ({ ok: true, text: file }) });
@@ -103,9 +108,17 @@ cache: {main: {}}`);
 });
 
 describe('traffic', () => {
+  // Nearly every update of so large a table needs full-page images, in any part of a cycle.
+  const scattered = { scale: 2000, builtin: 'simple-update' };
   const pair = (instance: string, zone: string) =>
-    run(`hardware: {db: {instance: ${instance}}}
-servers: {pg1: {zone: a}, pg2: {zone: ${zone}, standby_of: pg1}}`);
+    run(
+      `hardware: {db: {instance: ${instance}}}
+servers: {pg1: {zone: a}, pg2: {zone: ${zone}, standby_of: pg1}}
+start: {buffers: cold, os_cache: cold}`,
+      undefined,
+      '',
+      scattered,
+    );
 
   test.each([
     ['r6g.large', 'b', 'zone_traffic'],
@@ -201,5 +214,30 @@ servers: {pg1: {hardware: db}}`);
     expect(renderText({ ...report, showsBill: true }, plainStyle())).toMatch(row);
     expect(renderHtml(report)).toContain('<li>&lt;b&gt;quote&lt;/b&gt;</li>');
     expect(JSON.parse(renderJson(report)).runs[0].bill[1]).toMatchObject({ source, monthly: 100 });
+  });
+});
+
+describe('the hosts of an HA manager', () => {
+  const pair = `
+hardware: {db: {instance: r6g.large}, tiny: {instance: m7g.large}}
+servers: {pg1: {zone: a, hardware: db}, pg2: {zone: b, hardware: db, standby_of: pg1}}
+`;
+  const extra = (manager: string) =>
+    run(pair + manager)
+      .bill!.filter(({ category, subject }) => category === 'instances' && !/^pg\d/.test(subject))
+      .map(({ subject, item }) => `${subject}: ${item}`);
+
+  test.each([
+    ['patroni: {}\netcd: {members: [a, b, c]}', ['etcd.c: small VM']],
+    ['patroni: {}\netcd: {members: [a]}', []],
+    ['pg_auto_failover: {}', ['monitor: small VM']],
+    ['pg_auto_failover: {monitor: {hardware: tiny}}', ['monitor: m7g.large']],
+    ['repmgr: {witness: {zone: c}}', ['witness: small VM']],
+    ['cloudnative_pg: {}', ['kubernetes: small VM']],
+    ['rds: {}', []],
+  ])('%j', (manager, expected) => expect(extra(manager)).toEqual(expected));
+
+  test('orchestrator has a host for each of its nodes', () => {
+    expect(extra('orchestrator: {}')).toContain('orchestrator@a: small VM');
   });
 });

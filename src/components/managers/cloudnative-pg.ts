@@ -268,7 +268,7 @@ function resolveCloudNativePg(
   const failureThreshold = Math.ceil(settings.livenessProbeTimeout / periodSeconds);
   return {
     kind: 'cloudnative_pg',
-    host: hosts.place(path, given, 'kubernetes').name,
+    host: hosts.placeForManager(path, given, 'kubernetes').name,
     behaviour,
     settings,
     isolationCheck: isolationCheckOf(context, behaviour, liveness.isolationCheck),

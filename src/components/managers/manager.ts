@@ -104,8 +104,12 @@ export interface ManagerResolving extends Omit<Resolving, 'servers'> {
 
 /** The resources and capabilities that an HA manager declares besides its settings. */
 export interface HaManagerNeeds {
-  /** Cost-free hosts to create, one per purpose and zone. */
-  readonly machines?: readonly { readonly use: string; readonly zone: string }[];
+  /** Hosts without limits to create, one per purpose and zone. `isBilled`: as a small VM. */
+  readonly machines?: readonly {
+    readonly use: string;
+    readonly zone: string;
+    readonly isBilled?: boolean;
+  }[];
   /** Servers on which Postgres is not running in normal operation. */
   readonly idle?: readonly string[];
   /** Copied from the definition. */

@@ -150,7 +150,7 @@ function resolveOrchestrator(
   }
   return {
     kind: 'orchestrator',
-    machines: zones.map((zone) => ({ use: 'orchestrator', zone })),
+    machines: zones.map((zone) => ({ use: 'orchestrator', zone, isBilled: true })),
     zones,
     settings: withDefaults<OrchestratorSettings>(ORCHESTRATOR_FACTS, given),
     recoversPrimary: matches('RecoverMasterClusterFilters'),

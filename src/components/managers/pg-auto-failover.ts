@@ -140,7 +140,7 @@ function resolveAutoFailover(
 ): AutoFailoverSpec {
   const path = ['pg_auto_failover'];
   warnUnused(context, path, given, AUTO_FAILOVER_UNUSED);
-  const monitor = hosts.place([...path, 'monitor'], given.monitor ?? {}, 'monitor').name;
+  const monitor = hosts.placeForManager([...path, 'monitor'], given.monitor ?? {}, 'monitor').name;
   for (const name of Object.keys(given.nodes ?? {})) {
     const at = [...path, 'nodes', name];
     if (!servers.has(name)) unknownName(context, at, name, 'a server', servers.keys());

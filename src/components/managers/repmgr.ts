@@ -136,7 +136,8 @@ function resolveRepmgr(
 ): RepmgrSpec {
   const path = ['repmgr'];
   warnUnused(context, path, given, REPMGR_UNUSED, ELSEWHERE);
-  const witness = given.witness && hosts.place([...path, WITNESS], given.witness, WITNESS).name;
+  const witness =
+    given.witness && hosts.placeForManager([...path, WITNESS], given.witness, WITNESS).name;
   const names = witness === undefined ? [...servers.keys()] : [...servers.keys(), WITNESS];
   for (const name of Object.keys(given.nodes ?? {})) {
     const at = [...path, 'nodes', name];

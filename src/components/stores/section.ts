@@ -158,7 +158,7 @@ function membersOf(
     const neighbour = [...servers.values()].find((server) => server.zone === zone);
     const taken = [...names].filter((other) => other !== name && other.startsWith(zone));
     if (neighbour !== undefined && taken.length === 0) return { name, zone, host: neighbour.host };
-    return { name, zone, host: hosts.place(path, { zone }, `${store}.${name}`).name };
+    return { name, zone, host: hosts.placeForManager(path, { zone }, `${store}.${name}`).name };
   });
 }
 

@@ -41,6 +41,8 @@ export const SERVICE_PRICES = {
   alloyDbStorage: listed('alloydb.storage', 0.3, 'GiB-month', ALLOYDB),
   /** A host with 2 vCPUs and 4 GiB for a proxy that names none. */
   proxyHost: estimated('proxy.host', 0.07, 'hour'),
+  /** A burstable host with 2 vCPUs, 4 GiB and a small volume, for a DCS member or a monitor. */
+  managerHost: estimated('ha.host', 0.035, 'hour'),
   /** For a pooler or cache on hardware without an instance type. */
   genericVcpu: estimated('generic.vcpu', 0.03, 'vCPU-hour'),
   genericMemory: estimated('generic.memory', 0.004, 'GiB-hour'),

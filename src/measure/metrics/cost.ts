@@ -9,7 +9,7 @@ export const HOURS_PER_MONTH = 730;
 const SECONDS_PER_MONTH = HOURS_PER_MONTH * 3600;
 
 const CATEGORY_DOCS: Readonly<Record<CostCategory, string>> = {
-  instances: 'the instances of the servers and of other hosts under `hosts`',
+  instances: 'the instances of servers, of an HA manager’s own hosts and of those under `hosts`',
   compute: 'compute that is billed by use (Neon’s compute unit hours)',
   storage: 'volumes, and the data stored in Aurora, Neon or AlloyDB',
   iops: 'provisioned IOPS beyond those that a volume includes',
@@ -19,8 +19,8 @@ const CATEGORY_DOCS: Readonly<Record<CostCategory, string>> = {
   proxies: 'the hosts of HAProxy and ProxySQL, with their volumes',
   caches: 'the hosts of caches, with their volumes',
   cpu_credits: 'the surplus CPU credits of T instances, at the run’s mean CPU utilization',
-  zone_traffic: 'traffic between the zones of a region, at the run’s rate',
-  region_traffic: 'traffic between regions, at the run’s rate',
+  zone_traffic: 'traffic between the zones of a region, at the run’s load in the steady state',
+  region_traffic: 'traffic between regions, at the run’s load in the steady state',
 };
 
 function dollars(name: string, doc: string): MetricDefinition {
@@ -37,6 +37,10 @@ function startMeter(usage: Usage, run: Observed): (sheet: MetricSheet) => number
     case 'counter': {
       const before = usage.read();
       return ({ elapsed }) => perMonth(usage.read() - before, elapsed);
+    }
+    case 'estimate': {
+      const since = usage.start();
+      return ({ elapsed }) => perMonth(since(), elapsed);
     }
     case 'cpu-surplus': {
       const { cpu, cores } = run.hosts.find(({ name }) => name === usage.host)!;

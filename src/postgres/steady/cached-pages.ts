@@ -75,8 +75,10 @@ export class CachedPages {
       for (const page of some) if (pages.length < capacity) pages.push(page);
     };
     const used = this.groups.filter(({ group }) => group.rate > 0);
-    for (const each of used) fill(each, reached(each, time));
-    for (const [i, { buffered }] of used.entries()) copy(buffered.slice(0, copies[i]));
+    for (const [i, each] of used.entries()) {
+      fill(each, reached(each, time));
+      copy(each.buffered.slice(0, copies[i]));
+    }
     for (const each of used) fill(each, each.group.size);
     for (const [i, { buffered }] of used.entries()) copy(buffered.slice(copies[i]));
     const unused = this.groups.slice(used.length);

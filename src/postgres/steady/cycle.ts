@@ -4,13 +4,16 @@ import type { PacingSettings } from '../checkpoint/pacing.ts';
 import { checkpointSegments } from '../wal/retention.ts';
 import type { WriteLoad } from './write-load.ts';
 
+/** The part of a load that determines its WAL. */
+type WalLoad = Pick<WriteLoad, 'files' | 'recordByteRate' | 'imageBytes'>;
+
 /** Returns the WAL bytes written in the first `seconds` of a cycle. */
-export function walBytesAfter(load: WriteLoad, seconds: number): number {
+export function walBytesAfter(load: WalLoad, seconds: number): number {
   return load.recordByteRate * seconds + load.imageBytes * distinctPages(load, seconds);
 }
 
 /** Returns the seconds between checkpoints: the timeout, or less if max_wal_size comes first. */
-export function cycleSeconds(load: WriteLoad, settings: PacingSettings): number {
+export function cycleSeconds(load: WalLoad, settings: PacingSettings): number {
   const allowed = checkpointSegments(settings) * settings.wal_segment_size;
   const timeout = toSeconds(settings.checkpoint_timeout);
   return firstTime(timeout, (seconds) => walBytesAfter(load, seconds) >= allowed);
@@ -38,10 +41,10 @@ export function progressAfter(load: WriteLoad, settings: PacingSettings, seconds
 }
 
 /** Returns the expected number of different pages that change within `seconds`. */
-function distinctPages({ files }: WriteLoad, seconds: number): number {
+function distinctPages({ files }: WalLoad, seconds: number): number {
   let pages = 0;
-  for (const { hot, coldPages, coldRate } of files.values()) {
-    pages += coldPages * (1 - exp(-coldRate * seconds));
+  for (const { hot, cold } of files.values()) {
+    for (const span of cold) pages += span.pages * (1 - exp(-span.rate * seconds));
     for (const rate of hot.values()) pages += 1 - exp(-rate * seconds);
   }
   return pages;

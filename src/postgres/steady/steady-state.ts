@@ -36,8 +36,9 @@ function draw(page: Page, purpose: number): number {
 function changeRate({ files }: WriteLoad, page: Page): number {
   const file = files.get(fileOf(page));
   if (file === undefined) return 0;
-  const isChanged = draw(page, DRAW.changed) < file.coldShare;
-  return file.hot.get(blockOf(page)) ?? (isChanged ? file.coldRate : 0);
+  const block = blockOf(page);
+  const span = file.cold.find(({ to }) => block < to);
+  return file.hot.get(block) ?? (span && draw(page, DRAW.changed) < span.share ? span.rate : 0);
 }
 
 /** Until the next checkpoint, pages changed in the first `phase` seconds need no image. */

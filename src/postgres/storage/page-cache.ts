@@ -98,12 +98,18 @@ export class PageCache {
   get pages(): OperatingSystemCache {
     this.made ??= new OperatingSystemCache(this.capacity);
     if (this.warm.length > 0) this.begin(this.made);
-    const { used, cacheBytes } = this.host.memory;
+    const { used } = this.host.memory;
     if (used !== this.memoryUsed) {
       this.memoryUsed = used;
-      this.made.resize(Math.floor(Math.max(MINIMUM_BYTES, cacheBytes) / PAGE_BYTES / this.oneOf));
+      this.made.resize(this.currentCapacity);
     }
     return this.made;
+  }
+
+  /** The size in sampled pages that the host's processes leave at present. */
+  get currentCapacity(): number {
+    const bytes = Math.max(MINIMUM_BYTES, this.host.memory.cacheBytes);
+    return Math.min(this.capacity, Math.floor(bytes / PAGE_BYTES / this.oneOf));
   }
 
   /** The number of dirty pages in the sample. */

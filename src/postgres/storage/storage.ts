@@ -67,6 +67,8 @@ export class Storage {
   claimCost = 0;
   /** Replaces a table's page LSNs in deciding on full-page images; set by a steady start. */
   pageLsns: ((table: Table) => PageLsns) | null = null;
+  /** Called before each record of a table change is inserted. It must not change the model. */
+  onChange: ((table: Table, record: WalRecord) => void) | null = null;
   /** Set in the pilot of a warm start: every access is counted there, and is a hit. */
   census: PageCensus | null = null;
   /** Fires when a page read or a victim's write completes. */
@@ -349,6 +351,7 @@ export class Storage {
     const lsns = this.pageLsns === null ? table : this.pageLsns(table);
     for (let i = 0; i < records.length; i++) {
       const record = records[i]!;
+      this.onChange?.(table, record);
       const lsn = wal.insertRecord(record, lsns);
       table.stamp(record, lsn);
       this.dirty(record, lsn);

@@ -25,13 +25,25 @@ export function warmCaches(storage: Storage, start: StorageStart): void {
   else localCache?.warm(contents.belowBuffers(localCache.capacity));
 }
 
-function contentsOf(storage: Storage, start: StorageStart, inPool: number, below: number): Contents {
+function contentsOf(
+  storage: Storage,
+  start: StorageStart,
+  inPool: number,
+  below: number,
+): Contents {
   const { tables, sampled, cache } = storage;
   const fileOf = (relation: number) => storage.fileOf(relation);
   const isFollowed = sampled ? (page: Page) => !sampled.isOutside(page) : null;
   const pages = storage.database.pages / cache.oneOf;
   const uses = pages > (inPool || below) && start.pageUse?.(pages > below);
-  if (uses) return new CachedPages(pageGroups(tables, uses), fileOf, cache.oneOf, isFollowed);
+  if (uses) {
+    const cached = new CachedPages(pageGroups(tables, uses), fileOf, cache.oneOf, isFollowed);
+    return {
+      inBuffers: (capacity) => cached.inBuffers(capacity),
+      belowBuffers: (capacity) =>
+        cached.belowBuffers(storage.isSeparated ? capacity : cache.currentCapacity),
+    };
+  }
   const hottest = (limit: number) => hottestPages(tables, limit, fileOf, isFollowed);
   return {
     inBuffers: hottest,

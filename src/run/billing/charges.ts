@@ -4,6 +4,7 @@ import { freeHostName } from '../../components/free-hosts.ts';
 import { managerOf } from '../../components/managers/catalog.ts';
 import type { Network } from '../../hardware/network.ts';
 import type { Billing, Charge } from '../../measure/charges.ts';
+import type { Server } from '../../postgres/server.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { billedInstance, hostCharges, proxyCharges } from './hosts.ts';
 import { trafficCharges } from './traffic.ts';
@@ -12,6 +13,7 @@ import { trafficCharges } from './traffic.ts';
 export function chargesOf(
   scenario: Scenario,
   network: Network,
+  servers: readonly Server[],
   services: readonly Billing[],
 ): Charge[] {
   const covered = new Set(services.flatMap(({ hosts }) => hosts));
@@ -29,7 +31,7 @@ export function chargesOf(
     ...services.flatMap(({ charges }) => charges),
     ...hostCharges(scenario, covered),
     ...proxies.charges,
-    ...trafficCharges(scenario, network, isInService),
+    ...trafficCharges(scenario, network, servers, isInService),
   ].map((charge) => {
     const own = scenario.prices.get(charge.price.key);
     return own ? { ...charge, price: { ...charge.price, ...own } } : charge;

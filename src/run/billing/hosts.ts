@@ -24,8 +24,8 @@ import type { Charge, CostCategory } from '../../measure/charges.ts';
 import type { HostSpec, Scenario } from '../../scenario/model.ts';
 
 /**
- * Returns the charges for the hosts of servers, poolers and caches and for the named hosts, except
- * those in `covered`. A DCS member without a host is assumed to run on an existing machine.
+ * Returns the charges for the hosts of servers, poolers, caches and the HA manager, and for the
+ * named hosts, except those in `covered`.
  */
 export function hostCharges(scenario: Scenario, covered: ReadonlySet<string>): Charge[] {
   const machineOf = (name: string) => scenario.hosts.get(name)?.host ?? name;
@@ -34,17 +34,27 @@ export function hostCharges(scenario: Scenario, covered: ReadonlySet<string>): C
     billedDaemons(scenario).map(({ host, category }) => [machineOf(host), category]),
   );
   const paid = new Set([...covered].map(machineOf));
-  return [...scenario.hosts.values()]
+  const charges = [...scenario.hosts.values()]
     .filter(({ name, host }) => host === name && !paid.has(name))
     .flatMap((spec) => {
       if (withServer.has(spec.name)) return serverCharges(scenario, spec);
       const category = programs.get(spec.name);
       const { instance, ownPrice } = spec.machine;
-      if (!spec.named && category === undefined) return [];
+      if (spec.forManager === 'small') return [managerHost(spec.name)];
+      if (!spec.named && !spec.forManager && category === undefined) return [];
       return !spec.named && instance === null && ownPrice === null
-        ? estimatedCharges(spec, category!)
+        ? estimatedCharges(spec, category ?? 'instances')
         : machineCharges(spec, instance, category ?? 'instances');
     });
+  const { machines = [] } = managerOf(scenario).spec;
+  const billed = machines.filter(({ isBilled }) => isBilled);
+  const names = new Set(billed.map(({ use, zone }) => freeHostName(use, zone)));
+  return [...charges, ...[...names].map(managerHost)];
+}
+
+function managerHost(subject: string): Charge {
+  const price = SERVICE_PRICES.managerHost;
+  return { category: 'instances', subject, item: 'small VM', price, usage: fixed(HOURS) };
 }
 
 /** Returns a small VM for each proxy without a host, and the cost-free hosts that they run on. */
@@ -111,7 +121,7 @@ function machineCharges(
   ];
 }
 
-/** Prices the host of a pooler or cache without an instance type by its size. */
+/** Prices a host other than a server's without an instance type by its size. */
 function estimatedCharges({ name: subject, machine }: HostSpec, category: CostCategory): Charge[] {
   const { genericVcpu, genericMemory } = SERVICE_PRICES;
   const memory = fixed((machine.memoryBytes / GIB) * HOURS);

@@ -1,10 +1,13 @@
 /** The charges for traffic between zones and between regions. */
 
-import type { Network, Path } from '../../hardware/network.ts';
+import type { Host } from '../../hardware/host.ts';
+import { HEADER_BYTES, type Network, SEGMENT_BYTES } from '../../hardware/network.ts';
 import { SERVICE_PRICES, zoneTrafficPrice } from '../../hardware/presets/prices.ts';
 import { GIB } from '../../hardware/sizes.ts';
 import type { Charge } from '../../measure/charges.ts';
+import type { Server } from '../../postgres/server.ts';
 import type { Scenario } from '../../scenario/model.ts';
+import { SteadyWal } from './steady-wal.ts';
 
 /**
  * Returns one charge for each pair of zones. Within a region, traffic between two hosts for which
@@ -13,29 +16,63 @@ import type { Scenario } from '../../scenario/model.ts';
 export function trafficCharges(
   scenario: Scenario,
   network: Network,
+  servers: readonly Server[],
   isInService: (host: string) => boolean,
 ): Charge[] {
   const zones = [...scenario.network.zones.values()];
+  const primaryOf = ({ name }: Server) => scenario.servers.get(name)!.primary;
+  const clusters = [...new Set(servers.map(primaryOf))].map(
+    (primary) => new SteadyWal(servers.filter((server) => primaryOf(server) === primary)),
+  );
   const [first] = scenario.servers.values();
   const provider = first && scenario.hosts.get(first.host)!.machine.instance?.provider;
   return zones.flatMap((one, i) =>
     zones.slice(i + 1).map((other): Charge => {
       const isRegional = one.region === other.region;
-      const isBilled = ({ from, to }: Path) =>
+      const covers = (from: Host, to: Host) =>
         ((from.zone === one.name && to.zone === other.name) ||
           (from.zone === other.name && to.zone === one.name)) &&
         from.machine !== to.machine &&
         !(isRegional && isInService(from.name) && isInService(to.name));
-      const read = () =>
-        network.usedPaths().reduce((sum, path) => sum + (isBilled(path) ? path.wireBytes : 0), 0) /
-        GIB;
       return {
         category: isRegional ? 'zone_traffic' : 'region_traffic',
         subject: `${one.name} <> ${other.name}`,
         item: `traffic between ${isRegional ? 'zones' : 'regions'}`,
         price: isRegional ? zoneTrafficPrice(provider) : SERVICE_PRICES.regionTraffic,
-        usage: { kind: 'counter', read },
+        usage: { kind: 'estimate', start: () => startCounting(network, clusters, covers) },
       };
     }),
   );
+}
+
+/**
+ * Starts counting the GiB between the hosts that `covers` accepts. Streamed WAL counts with the
+ * full-page images of the steady state.
+ */
+function startCounting(
+  network: Network,
+  clusters: readonly SteadyWal[],
+  covers: (from: Host, to: Host) => boolean,
+): () => number {
+  const sent = () =>
+    network
+      .usedPaths()
+      .reduce((sum, path) => sum + (covers(path.from, path.to) ? path.wireBytes : 0), 0);
+  const before = sent();
+  const corrections = clusters
+    .filter(({ servers }) => servers.some((a) => servers.some((b) => covers(a.host, b.host))))
+    .map((cluster) => {
+      const streamed = () =>
+        cluster.servers
+          .flatMap(({ host, streamedTo }) => [...streamedTo].filter(([to]) => covers(host, to)))
+          .reduce((sum, [, bytes]) => sum + bytes, 0);
+      const earlier = streamed();
+      const ratio = cluster.start();
+      return () => (streamed() - earlier) * (ratio() - 1) * (1 + HEADER_BYTES / SEGMENT_BYTES);
+    });
+  return () =>
+    Math.max(
+      0,
+      corrections.reduce((sum, each) => sum + each(), sent() - before),
+    ) / GIB;
 }

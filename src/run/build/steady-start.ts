@@ -1,5 +1,6 @@
 /** Applies `start.steady` and `start.burst_credits` to a world that has not run yet. */
 import { MILLISECOND, type Nanoseconds, SECOND, toSeconds } from '../../kernel/index.ts';
+import type { ObservedGroup } from '../../measure/observed.ts';
 import { enterSteadyState } from '../../postgres/steady/steady-state.ts';
 import { type WriteLoad, WriteLoadProbe } from '../../postgres/steady/write-load.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -40,34 +41,49 @@ export function startAsAsked(scenario: Scenario, build: (scenario: Scenario) => 
   const before = { ...withGroups(scenario, heldAtStart), faults: [] };
   let loads: Loads = new Map();
   for (let round = 0; round < MOST_PILOTS && primaries.length > 0; round++) {
-    const next = pilot(start(before, loads), primaries, loads);
+    const world = start(before, loads);
+    if (!world.observed.groups.some(writes)) break;
+    const next = pilot(world, primaries, loads);
     loads = next.loads;
     if (next.agrees) break;
   }
   return start(scenario, loads);
 }
 
+/** Widens the tolerance to the random error of a pilot that saw few changes. */
+function tolerance({ changes }: WriteLoadProbe): number {
+  return Math.max(TOLERANCE, 4 / Math.sqrt(changes.count));
+}
+
+function writes({ options }: ObservedGroup): boolean {
+  return options.mix.some(({ script }) => script.writes);
+}
+
 /** Runs a pilot. Returns loads halfway between the `assumed` and the measured ones. */
-function pilot({ sim, cluster }: World, primaries: readonly string[], assumed: Loads) {
+function pilot(world: World, primaries: readonly string[], assumed: Loads) {
+  const { sim, cluster, observed } = world;
   sim.run(SETTLE);
   const servers = primaries.map((name) => cluster.instances.get(name)!.server);
   const probes = servers.map((server) => new WriteLoadProbe(server));
   const needsMore = (probe: WriteLoadProbe, i: number) =>
-    probe.changes < ENOUGH_CHANGES && servers[i]!.storage.pool.accesses < ENOUGH_ACCESSES;
+    probe.changes.count < ENOUGH_CHANGES && servers[i]!.storage.pool.accesses < ENOUGH_ACCESSES;
   do sim.run(sim.now + STEP);
   while (sim.now < LONGEST_PILOT && probes.every(needsMore));
   const loads = new Map<string, WriteLoad>();
+  const isOpen = observed.groups.every(({ options }) => options.rate !== null);
   let agrees = true;
   for (const [i, probe] of probes.entries()) {
     const before = assumed.get(primaries[i]!);
-    const measured = probe.changes / toSeconds(sim.now - SETTLE);
+    const measured = probe.changes.count / toSeconds(sim.now - SETTLE);
     if (measured === 0) {
       if (before) loads.set(primaries[i]!, before);
       continue;
     }
     const ratio = before ? before.changeRate / measured : 1;
-    if (!before || Math.abs(ratio - 1) > TOLERANCE) agrees = false;
     const load = probe.load((1 + ratio) / 2);
+    // Dirty pages cannot change an open loop's rate by much, but they do change what evictions cost.
+    const isFinal = isOpen && [...load.evictionRates.values()].every((rate) => rate === 0);
+    if (before ? Math.abs(ratio - 1) > tolerance(probe) : !isFinal) agrees = false;
     loads.set(primaries[i]!, { ...load, imageBytes: before?.imageBytes ?? load.imageBytes });
   }
   return { loads, agrees };

@@ -80,6 +80,7 @@ function assemble(
   );
   const reach = faultWorld(scenario, { sim, network, hosts, cluster, components });
   scheduleFaults(reach, faults, scenario.faults, definitionOf);
+  const instances = [...cluster.instances.values()];
   const observed: Observed = {
     clock: sim,
     postgres,
@@ -87,7 +88,7 @@ function assemble(
     ha,
     faults,
     components: components.measured,
-    instances: [...cluster.instances.values()],
+    instances,
     clusterOf: clusterOf(scenario),
     branches: history.branches,
     groups,
@@ -106,7 +107,12 @@ function assemble(
     postgresVersion: scenario.postgresVersion,
     warmup: scenario.warmup,
     duration: scenario.duration,
-    charges: chargesOf(scenario, network, components.billing),
+    charges: chargesOf(
+      scenario,
+      network,
+      instances.map(({ server }) => server),
+      components.billing,
+    ),
     ...components.observed,
   };
   return { sim, observed, cluster, network, daemons: components.daemons, view: components.view };

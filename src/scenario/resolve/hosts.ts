@@ -73,6 +73,18 @@ export class Hosts {
     return node;
   }
 
+  /** Like `place`, for a part of an HA manager, such as a DCS member or a monitor. */
+  placeForManager(path: Path, given: Placement, ownName: string): HostSpec {
+    const host = this.place(path, given, ownName);
+    if (given.host !== undefined) return host;
+    const own: HostSpec = {
+      forManager: given.hardware === undefined ? 'small' : 'chosen',
+      ...host,
+    };
+    this.hosts.set(ownName, own);
+    return own;
+  }
+
   /** The zone that a component names, or the first one. */
   zone(path: Path, zone: string | undefined): string {
     const { zones } = this.network;

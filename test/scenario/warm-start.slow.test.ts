@@ -1,0 +1,115 @@
+import { describe, expect, test } from 'vitest';
+import { SECOND } from '../../src/kernel/index.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { planned } from '../helpers/planned.ts';
+import { planningServer } from '../helpers/planning-server.ts';
+
+const COLD = 'start: {buffers: cold, os_cache: cold}\n';
+const SMALL = `
+duration: 100s
+hardware: {db: {memory: 64MB, disk: {kind: nvme}}}
+postgresql: {shared_buffers: 8MB, autovacuum: off}
+`;
+
+function load(text) {
+  const loaded = loadScenario(text);
+  if (!loaded.ok) throw new Error(loaded.problems[0].why);
+  return loaded.scenario;
+}
+
+/** Returns the last server's buffer misses and storage reads per transaction in an interval. */
+function misses(scenario, from, to) {
+  const { sim, observed } = buildWorld(scenario, 1);
+  const { pool, reads } = observed.instances.at(-1).server.storage;
+  const totalsAt = (seconds) => {
+    sim.run(seconds * SECOND);
+    return [pool.reads, reads.requests, observed.workload.acknowledged.count];
+  };
+  const [before, after] = [totalsAt(from), totalsAt(to)];
+  const [buffers, storage, transactions] = after.map((total, i) => total - before[i]);
+  return { buffers: buffers / transactions, storage: storage / transactions };
+}
+
+/** Compares the first second of a warm start with a cold start that has run for `seconds`. */
+function expectAgreement(warm, cold, seconds = 12) {
+  const [first, late] = [misses(warm, 0, 1), misses(cold, seconds, seconds + 2)];
+  for (const level of ['buffers', 'storage']) {
+    const message = `${level}: ${first[level]} at once, ${late[level]} after a warm-up`;
+    expect(Math.abs(first[level] - late[level]), message).toBeLessThan(0.2 * late[level] + 0.02);
+  }
+}
+
+describe('a warm start misses as often as a server after a long warm-up', () => {
+  const lookUps = (key, servers = 'pg1: {}', connect = 'pg1') => `${SMALL}
+servers: {${servers}}
+workload:
+  pgbench: {scale: 6}
+  transactions:
+    look: |
+      \\set a ${key}
+      SELECT abalance FROM pgbench_accounts WHERE aid = :a;
+  clients: {app: {count: 4, rate: 2000/s, run: look, connect: ${connect}}}
+`;
+  const RANGE = 'random(400000, 500000)';
+  test.each([
+    ['uniform keys', lookUps('random(1, 600000)')],
+    ['a range of keys', lookUps(RANGE)],
+    ['recent rows', lookUps('600001 - random_exponential(1, 600000, 8)')],
+    ['scattered popular keys', lookUps('1 + permute(random_zipfian(1, 600000, 1.2) - 1, 600000)')],
+    ['reads on a standby', lookUps(RANGE, 'pg1: {}, pg2: {standby_of: pg1}', 'pg2')],
+    ['separated storage', lookUps(RANGE, 'pg1: {storage: {kind: neon}}')],
+  ])('%s', (_, text) => expectAgreement(load(text), load(COLD + text)));
+
+  const postgres = planningServer();
+  test('an unused table, random inserts, a rare scan and groups of unequal rates', async () => {
+    const text = `${SMALL}
+servers: {pg1: {}}
+workload:
+  schema: |
+    CREATE TABLE archive (id bigint PRIMARY KEY);
+    CREATE TABLE carts (id int PRIMARY KEY, items text);
+    CREATE TABLE regions (name text);
+    CREATE TABLE clicks (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), page int);
+  statistics:
+    archive: {rows: 50M}
+    carts: {rows: 20k, columns: {items: {width: 500}}}
+    regions: {rows: 10k, columns: {name: {width: 200}}}
+    clicks: {rows: 5M}
+  transactions:
+    cart: |
+      \\set c random(1, 20000)
+      SELECT items FROM carts WHERE id = :c;
+    report: SELECT count(*) FROM regions
+    click: INSERT INTO clicks (page) VALUES (1)
+  clients:
+    shop: {count: 4, rate: 1500/s, run: {cart: 300, report: 1}}
+    tracker: {count: 4, rate: 100/s, run: click}
+`;
+    const warm = await planned(postgres(), text);
+    const servers = new Map(
+      [...warm.servers].map(([name, server]) => [
+        name,
+        { ...server, start: { ...server.start, buffers: 'cold', osCache: 'cold' } },
+      ]),
+    );
+    const [first, late] = [misses(warm, 0, 4), misses({ ...warm, servers }, 20, 24)];
+    expect(Math.abs(first.storage - late.storage)).toBeLessThan(0.25 * late.storage);
+    expect(Math.abs(first.buffers - late.buffers)).toBeLessThan(0.25 * late.buffers);
+  });
+
+  test('sampled caches hold the used range too', () => {
+    const text = `simulation: {buffer_sample: 4MB}${lookUps(RANGE)}`;
+    expect(misses(load(text), 0, 1).storage).toBeLessThan(0.02);
+  });
+
+  test('a run is the same whether or not its pilots are remembered', () => {
+    const digest = (scenario) => {
+      const { sim } = buildWorld(scenario, 1);
+      sim.run(SECOND / 4);
+      return sim.trace.digest;
+    };
+    const scenario = load(lookUps(RANGE));
+    expect(digest(scenario)).toBe(digest(scenario));
+  });
+});
