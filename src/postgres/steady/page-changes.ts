@@ -123,7 +123,7 @@ function tallyOf({ from, to, seen }: Span, countOf: (block: number) => number): 
   return { to, others: Math.max(1, to - from - (seen.length - once - twice)), once, twice };
 }
 
-/** Whether a span has too few repeats for random keys: the load moves on to the rest of the file. */
+/** Whether a span has too few repeats for random keys: the load is moving through the file. */
 function isSwept({ others, once, twice }: Tally): boolean {
   return (once * once) / (2 * Math.max(1, others - once - twice)) > 8 * (twice + 2);
 }

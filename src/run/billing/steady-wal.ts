@@ -89,7 +89,7 @@ class ImageWatch {
     return difference(totalsOf(this.server), this.before);
   }
 
-  /** Returns the steady ratio of image bytes to other bytes, of which there are `recordByteRate`. */
+  /** Returns the steady ratio of image bytes to other bytes, given those per second. */
   imagesPerRecordByte(recordByteRate: number): number {
     const { wal, settings } = this.server;
     if (!settings.full_page_writes) return 0;

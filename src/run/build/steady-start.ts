@@ -81,7 +81,7 @@ function pilot(world: World, primaries: readonly string[], assumed: Loads) {
     }
     const ratio = before ? before.changeRate / measured : 1;
     const load = probe.load((1 + ratio) / 2);
-    // Dirty pages cannot change an open loop's rate by much, but they do change what evictions cost.
+    // Dirty pages hardly change an open loop's rate, but they do change what evictions cost.
     const isFinal = isOpen && [...load.evictionRates.values()].every((rate) => rate === 0);
     if (before ? Math.abs(ratio - 1) > tolerance(probe) : !isFinal) agrees = false;
     loads.set(primaries[i]!, { ...load, imageBytes: before?.imageBytes ?? load.imageBytes });
