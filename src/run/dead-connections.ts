@@ -44,13 +44,16 @@ export function deadConnectionWarnings(
 
 /**
  * Returns the connections that a client or proxy holds, without a timeout, to a server that is
- * unreachable or has forgotten them, and whose cluster has another server.
+ * unreachable or has forgotten them, and whose cluster has another running server.
  */
 function deadConnections({ servers }: Scenario, { network, cluster }: World) {
   const hosts = new Map([...cluster.instances].map(([name, { server }]) => [server.host, name]));
   const hasPeer = (name: string) =>
     [...servers.values()].some(
-      (each) => each.name !== name && each.primary === servers.get(name)!.primary,
+      (each) =>
+        each.name !== name &&
+        each.primary === servers.get(name)!.primary &&
+        cluster.instances.get(each.name)!.server.isRunning,
     );
   const found: { from: Host; server: string }[] = [];
   for (const { from, to, open, traffic } of network.usedPaths()) {
