@@ -13,6 +13,7 @@ const SHARED = [
     'charges.ts',
     'free-hosts.ts',
     'outage-causes.ts',
+    'slot-names.ts',
     'suggested-settings.ts',
     'fencing/build.ts',
   ],
