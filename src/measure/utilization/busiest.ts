@@ -12,6 +12,8 @@ import {
   SATURATED,
 } from './resources.ts';
 
+export { SATURATED };
+
 export interface Busiest {
   /** For example `pg1 CPU`, `WAL flush` or `app sessions`. */
   readonly resource: string;
