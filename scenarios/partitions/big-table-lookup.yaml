@@ -3,8 +3,8 @@ title: Looking up one row among ten million, and among ten billion
 lesson: |
   A B-tree of 8-byte keys has about 366 keys per leaf and nearly 290 children per inner page. Ten
   million rows need three levels and ten billion need five: a thousand times the rows costs two more
-  pages per lookup. Those are inner pages, which stay in memory because every lookup uses them. Only
-  the leaf and the heap page come from disk, so a lookup is two reads at any size.
+  pages per lookup. Those are inner pages, which mostly stay in memory because lookups share them.
+  The leaf and the heap page come from disk, so a lookup is little more than two reads at any size.
 
   Lookups by key are therefore no reason to partition. What grows with a table is the work that
   reads all of it: vacuum, index builds and dumps. A small table fits in memory; with a cold cache
@@ -59,10 +59,10 @@ variants:
       workload.transactions.look: |
         \set id random(1, 10000000000)
         SELECT amount FROM supply_deliveries WHERE id = :id;
-    expect:                                   # five levels, the upper ones in memory
+    expect:                # five levels; the clock sweep keeps 70 % of the one above the leaves
       - transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean == 6
-      - transactions.look.buffers_read.mean > 1.9
-      - transactions.look.buffers_read.mean < 2.1
+      - transactions.look.buffers_read.mean > 2.2
+      - transactions.look.buffers_read.mean < 2.4
       - transactions.look.latency.p99 < 1ms
   no-index:
     title: Ten million rows without the index, and a single client

@@ -3,13 +3,13 @@ title: Lookups run at memory speed until the working set outgrows memory, then a
 lesson: |
   A page is in shared buffers, in the OS cache or on disk. The first costs almost nothing and the
   second a 2 us copy. A disk read costs 0.1 ms locally, or 1 ms from a network volume. On a 1 GB
-  host, 128 MB of shared buffers hold a 75 MB table completely. With 600 MB, every second access to
-  a heap or leaf page misses shared buffers, but latency is the same because the OS cache has the
+  host, 128 MB of shared buffers hold a 75 MB table completely. With 750 MB, two in three accesses
+  to a heap or leaf page miss shared buffers, but latency is the same because the OS cache has the
   pages. 3 GB do not fit, and the median lookup takes nearly twice as long on a local disk and nine
   times as long on a network volume.
 
   The shared-buffer hit ratio does not distinguish these cases. With half of the memory as shared
-  buffers (`bigger-pool`), it is 76 % for 3 GB, the same as for the 600 MB that ran at memory speed,
+  buffers (`bigger-pool`), it is 67 % for 3 GB, against 69 % for the 750 MB at memory speed,
   yet every other lookup waits for the disk. The wait event `DataFileRead` does distinguish them.
   The fix is more memory or a smaller working set.
 seed: 14
@@ -26,7 +26,10 @@ servers:
 
 workload:
   pgbench: {scale: 5}                                # 75 MB with its index
-  transactions: {lookup: {builtin: select-only}}
+  transactions:
+    lookup: |
+      \set aid random(1, 100000 * :scale)
+      SELECT abalance FROM pgbench_accounts WHERE aid = :aid;
   clients:
     app: {zone: a, count: 8, think: 2ms, run: lookup, connect: main}
 
@@ -38,8 +41,8 @@ expect:                                              # it fits in shared buffers
 
 variants:
   os-cache:
-    title: 600 MB, which fits in the OS cache
-    set: {workload.pgbench.scale: 40}
+    title: 750 MB, which fits in the OS cache
+    set: {workload.pgbench.scale: 50}
     observe: [servers.main.buffers.reads > 1000]
     expect:
       - waits.IO.DataFileRead == 0

@@ -1,11 +1,13 @@
 /**
  * Chooses the pages that a long-lasting load leaves in shared buffers and in the cache below them.
  *
- * A cache keeps a page for about the same time after its last uses, whichever page it is. That time
- * follows from the cache's size, and gives the share of each group of pages that is cached (Che's
- * approximation). A page that was read into shared buffers lately is in the lower cache as well.
+ * A cache ages all its pages at one pace: a turn of the clock hand in shared buffers, and below
+ * them the time after its last use at which a page is evicted. That time follows from the cache's
+ * size, and gives the share of each group of pages that is cached (Che's approximation). A page
+ * that was read into shared buffers lately is in the lower cache as well.
  */
 import { exp } from '../../kernel/index.ts';
+import { MAX_USAGE_COUNT } from '../buffers/buffer-state.ts';
 import { type Page, pageOf } from '../buffers/page.ts';
 import { firstTime } from './cycle.ts';
 import type { PageGroup } from './page-groups.ts';
@@ -43,7 +45,7 @@ export class CachedPages {
   /** Returns at most `capacity` pages for shared buffers, hottest first. Call it first. */
   inBuffers(capacity: number): Page[] {
     const wanted = ({ group }: Drawn, time: number) =>
-      group.size * cachedShare(group.bufferedRate * time);
+      group.size * sweptShare(group.bufferedRate * time);
     const time = this.retention(capacity, wanted);
     let free = capacity;
     const fill = (each: Drawn, until: number) => {
@@ -114,4 +116,26 @@ export class CachedPages {
 /** Returns the probability that a page is cached if it is used `uses` times per retention time. */
 function cachedShare(uses: number): number {
   return uses > 50 ? 1 : 1 - exp(-uses);
+}
+
+/**
+ * Returns the probability that a page is in shared buffers if it has `uses` random uses per turn of
+ * the clock hand. It enters with a usage count of 1, and the hand evicts it when it finds 0.
+ */
+function sweptShare(uses: number): number {
+  if (uses > 20) return 1;
+  const none = exp(-uses);
+  // The mean turns until the count that the hand leaves behind has fallen by one, by that count.
+  const turns: number[] = [];
+  for (let count = MAX_USAGE_COUNT - 1; count >= 0; count--) {
+    let [exactly, more, total] = [none, 1 - none, 1];
+    for (let above = count + 1; above < MAX_USAGE_COUNT; above++) {
+      exactly *= uses / (above - count);
+      more -= exactly;
+      total += Math.max(0, more) * turns[above]!;
+    }
+    turns[count] = total / none;
+  }
+  const hits = uses * (turns[1]! + turns[0]!);
+  return hits / (hits + 1);
 }
