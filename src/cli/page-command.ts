@@ -17,6 +17,7 @@ interface ResultOptions {
   full?: boolean;
   exhaustive?: boolean;
   ladder?: boolean;
+  confirm?: boolean;
 }
 
 const WITH_VALUES = ['variant', 'set', 'slo', 'seed', 'seeds', 'transactions'] as const;
@@ -36,6 +37,7 @@ export function pageCommand(
     ...precisionArguments(options.precision),
     ...SWITCHES.flatMap((key) => (options[key] ? [`--${key}`] : [])),
     ...(options.ladder === false ? ['--no-ladder'] : []),
+    ...(options.confirm === false ? ['--no-confirm'] : []),
   ];
   return commandLine(words.map(withoutPasswords));
 }

@@ -5,10 +5,10 @@ import { acceptedName, unitOfName } from '../measure/catalog.ts';
 import { read } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
 import { type Comparison, metricsOf } from '../scenario/checks/expression.ts';
-import { offersLoad, peakLoad } from '../scenario/offered-load.ts';
+import { offersLoad } from '../scenario/offered-load.ts';
 import { writeDuration } from '../scenario/units.ts';
 import type { Run } from '../scenario/variants.ts';
-import { changesOf, freezeLoad } from './load.ts';
+import { changesOf } from './load.ts';
 import { isJob } from './load-profile.ts';
 import type { Changes } from './simulator.ts';
 
@@ -46,11 +46,6 @@ const SLOW = [
   ...['multixacts', 'xmin_horizon', 'wal.size', 'disk.used'],
 ];
 
-/** Returns the changes that hold the load at its peak. */
-export function peakChanges(run: Run): Changes {
-  return freezeLoad(run, peakLoad(run.scenario).at);
-}
-
 /**
  * Returns the changes that shorten `run` and remove its faults and every kind of check but `slo`.
  * Jobs are delayed by the warm-up, so that they are measured. Other load is left as it is.
@@ -71,13 +66,18 @@ export function windowSeconds(run: Run, options: WindowOptions): number {
 export function timedWindow(run: Run, measured: number, longestWarmup = Infinity): Changes {
   const settling = clamp(WARMUP_SHARE * measured, SHORTEST_WARMUP_SECONDS, longestWarmup);
   const text = (seconds: number) => `${Math.round(1000 * seconds)}ms`;
-  const dropped = ['faults', 'observe', 'expect', 'invariants', 'alerts', 'hunt'];
   return {
     duration: text(settling + measured),
     warmup: text(settling),
     ...delayedJobs(run, Math.round(1000 * settling) * MILLISECOND),
-    ...Object.fromEntries(dropped.filter((key) => key in run.values).map((key) => [key, null])),
+    ...withoutFaults(run),
   };
+}
+
+/** Returns the changes that remove a run's faults and every kind of check but `slo`. */
+export function withoutFaults(run: Run): Changes {
+  const dropped = ['faults', 'observe', 'expect', 'invariants', 'alerts', 'hunt'];
+  return Object.fromEntries(dropped.filter((key) => key in run.values).map((key) => [key, null]));
 }
 
 /** Returns the changes that make the jobs of a frozen phase start just after `warmup`. */

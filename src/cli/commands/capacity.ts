@@ -19,6 +19,7 @@ import { refuse } from './run.ts';
 export interface CapacityCommandOptions extends SearchOptions {
   transactions?: number;
   full?: boolean;
+  confirm?: boolean;
 }
 
 const EXAMPLES = `
@@ -49,9 +50,15 @@ export function addCapacity(program: Command, io: Io, finish: (status: ExitStatu
     .option('--variant <name>', 'search only this variant (repeatable)', collect)
     .addOption(new Option('--base-only', 'search only the base configuration').conflicts('variant'))
     .option('--full', 'confirm the result by running the whole scenario, with its faults (slow)')
+    .addOption(
+      new Option(
+        '--no-confirm',
+        'skip the runs with checkpoints, vacuum and other seeds',
+      ).conflicts('full'),
+    )
     .option(
       '--transactions <n>',
-      'transactions to measure at each load (default: 20000)',
+      'transactions to measure at each load (default: 20000, or fewer if they are costly)',
       wholeNumber(100),
     )
     .option('--html <file>', 'write an HTML report with a chart');
@@ -72,9 +79,9 @@ async function capacity(
   const { renderCapacityText } = await import('../../report/capacity/text.ts');
   const { meetsSloToday } = await import('../../report/capacity/wording.ts');
   const { importGuesses } = await import('../import-guesses.ts');
-  const { transactions, full } = options;
+  const { transactions, full, confirm } = options;
   const onRound = (round: number) => announce(`round ${round}`);
-  const found = await findCapacity(simulator, requests, { transactions, full, onRound });
+  const found = await findCapacity(simulator, requests, { transactions, full, confirm, onRound });
   if (!found.ok) return refuse(found.problems.map(formatProblem), io);
   const guesses = importGuesses(source.text, options.set);
   const hardware = warnIf(

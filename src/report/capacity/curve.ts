@@ -5,12 +5,20 @@ import type { Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 /** A probe that is further beyond the capacity than this would squeeze the curve. */
 const BEYOND = 1.25;
 
-/** Returns the windows to plot, in ascending order of load. */
-export function curveOf({ probes, capacity, next, loop }: VariantCapacity): Probe[] {
+/**
+ * Returns the probes to plot, in ascending order of load: the windows at the limiting peak, or from
+ * the capacity on the confirmation runs if they lowered it.
+ */
+export function curveOf({ probes, capacity, next, loop, peakAt }: VariantCapacity): Probe[] {
   const top = loop === 'open' && capacity ? BEYOND * capacity.factor : Infinity;
-  return probes.filter(
-    ({ factor, isFullRun, latency }) =>
-      !isFullRun && latency.p99 && (factor <= Math.max(1, top) || factor === next?.factor),
+  const isWindow = (probe: Probe) => !probe.isFullRun && !probe.isSteady;
+  const windows = probes.filter((each) => isWindow(each) && each.peakAt === peakAt);
+  const shown =
+    capacity && next && !isWindow(next)
+      ? [...windows.filter(({ factor }) => factor < capacity.factor), capacity, next]
+      : windows;
+  return shown.filter(
+    ({ factor, latency }) => latency.p99 && (factor <= Math.max(1, top) || factor === next?.factor),
   );
 }
 

@@ -13,6 +13,7 @@ const NEEDS: Readonly<Record<NonNullable<CheckAtCapacity['needs']>, string>> = {
   faults: 'is about faults',
   duration: 'depends on the length of the run',
   samples: 'has no samples in a short run',
+  work: 'is about a client group that did no work',
 };
 
 /** Whether the scenario's own load passes, and no check that was judged fails at the capacity. */
@@ -32,14 +33,15 @@ export function answerOf(found: VariantCapacity): string {
     const lowest = loadOf(next!, found);
     return `No load passes. Even at ${lowest}, ${failureOf(next!)}.`;
   }
-  const own = `today's ${peakAt === null ? '' : 'peak of '}${loadOf(today, found)}`;
+  const when = found.peaks.length > 1 ? ` at ${formatSeconds(peakAt!)}` : '';
+  const own = `today's ${peakAt === null ? '' : 'peak of '}${loadOf(today, found)}${when}`;
   const isShort = !today.passes || (next !== null && next.factor <= 1);
   const relation = isShort
     ? `${own[0]!.toUpperCase()}${own.slice(1)} fails.`
     : `That is ${times(headroom!)} ${own}.`;
   const amount = `${outcome === 'at least' ? 'at least ' : ''}${loadOf(capacity, found)}`;
   const beyond = next
-    ? `At ${loadOf(next, found, true)}, ${failureOf(next)}.`
+    ? `At ${loadOf(next, found, true)}${remarkOn(next, found)}, ${failureOf(next)}.`
     : outcome === 'plateau'
       ? 'More sessions add latency but no throughput.'
       : 'The search cannot go higher.';
@@ -66,7 +68,7 @@ export function summaryRows(variants: Variants, names: readonly string[]): strin
 /** Returns one row per probe, below a header. */
 export function probeRows(found: VariantCapacity): string[][] {
   const rows = found.probes.map((probe) => [
-    loadOf(probe, found, true) + (probe.isFullRun ? ' (full run)' : ''),
+    loadOf(probe, found, true) + remarkOn(probe, found),
     formatValue(probe.latency.p50, 'seconds'),
     formatValue(probe.latency.p99, 'seconds'),
     probe.bottleneck
@@ -91,21 +93,34 @@ export function warningsOf(variants: Variants, names: readonly string[]): string
 
 /** Describes the criterion, the method and its resolution, and the error of CPU costs. */
 export function notesOf(variants: Variants): string[] {
-  const windows = variants.flatMap(({ probes }) => probes.filter((each) => !each.isFullRun));
-  const lengths = windows.map(({ measuredSeconds }) => measuredSeconds);
+  const lengths = variants
+    .flatMap(({ probes }) => probes.filter((each) => !each.isFullRun && !each.isSteady))
+    .map(({ measuredSeconds }) => measuredSeconds);
   const [least, most] = [Math.min(...lengths), Math.max(...lengths)].map(formatSeconds);
   const widest = Math.max(0, ...variants.map(({ resolution }) => resolution ?? 0));
-  const hasFullRuns = variants.some(({ probes }) => probes.some((each) => each.isFullRun));
+  const peaks = Math.max(...variants.map((each) => each.peaks.length));
   const method = [
-    `${windows.length} short runs of ${least === most ? least : `${least} to ${most}`} at constant`,
-    `load, without faults${hasFullRuns ? ', then full runs' : ''}.`,
-    ...(widest > 0 ? [`Resolution ${formatPercent(widest, 1)}`] : []),
-    widest > 0 ? 'for this seed; try another to see the noise.' : '',
-    hasFullRuns
-      ? ''
-      : 'Short runs leave out vacuum, bloat and checkpoint peaks; --full includes them.',
+    `${lengths.length} short runs of ${least === most ? least : `${least} to ${most}`} at constant`,
+    `load, without faults${peaks > 1 ? `, at ${peaks} peaks` : ''}.`,
+    confirmationNote(variants),
+    widest > 0 ? `Resolution ${formatPercent(widest, 1)}.` : '',
   ];
   return [method.filter(Boolean).join(' '), ...confidenceNotes(variants)];
+}
+
+function confirmationNote(variants: Variants): string {
+  const all = variants.flatMap(({ confirmation }) => confirmation ?? []);
+  if (all.length === 0) return '';
+  const { seconds, vacuums, seeds, unconfirmedLoad } = all[0]!;
+  const whole = all.every(({ hasFullRun }) => hasFullRun) ? ' and in the whole scenario' : '';
+  const onSeeds = `on ${seeds.length} seeds`;
+  if (variants.length > 1) return `Each capacity passed in the steady state${whole}, ${onSeeds}.`;
+  const vacuumed = vacuums > 0 ? ` with ${vacuums} vacuum${vacuums === 1 ? '' : 's'}` : '';
+  const isLowered = variants[0]!.capacity!.load < 0.99 * unconfirmedLoad;
+  return (
+    `The capacity passed in ${formatSeconds(seconds)} of the steady state${vacuumed}${whole}` +
+    `, ${onSeeds}.${isLowered ? ` The short runs alone allowed ${tps(unconfirmedLoad)}.` : ''}`
+  );
 }
 
 /** States what a load must do to pass. */
@@ -126,10 +141,22 @@ export function criterionOf(variants: Variants): string {
 
 function checkWarnings({ checks, capacity }: VariantCapacity): string[] {
   return checks.flatMap(({ text, result, needs }) => {
-    if (needs !== null) return `not judged: ${text} ${NEEDS[needs]}; use --full`;
+    if (needs !== null)
+      return `not judged: ${text} ${NEEDS[needs]}${needs === 'work' ? '' : '; use --full'}`;
     if (capacity === null || result!.holds) return [];
     return `${text} fails at the capacity (${sides(result!)}), and did not limit the search`;
   });
+}
+
+/** Says in brackets how a probe differs from the short runs at the limiting peak, if it does. */
+function remarkOn(probe: Probe, { seed, peakAt }: VariantCapacity): string {
+  const parts = [
+    probe.isFullRun && 'full run',
+    probe.isSteady && 'steady state',
+    probe.peakAt !== peakAt && `peak at ${formatSeconds(probe.peakAt!)}`,
+    probe.seed !== seed && `seed ${probe.seed}`,
+  ].filter(Boolean);
+  return parts.length > 0 ? ` (${parts.join(', ')})` : '';
 }
 
 function loadOf({ load, sessions }: Probe, { loop }: VariantCapacity, isExact = false): string {

@@ -6,7 +6,7 @@ import { unique } from '../../scenario/variants.ts';
 import type { SimulationRequest, Simulator } from '../simulator.ts';
 import { conclude } from './conclusion.ts';
 import type { VariantCapacity } from './result.ts';
-import { type CapacityOptions, VariantSearch } from './search.ts';
+import { type CapacityOptions, searchVariant } from './search.ts';
 
 export type CapacityResult =
   | { readonly ok: true; readonly variants: readonly VariantCapacity[] }
@@ -26,7 +26,7 @@ export async function findCapacity(
   const variants: VariantCapacity[] = [];
   let active = requests.map((request, index) => ({
     index,
-    rounds: new VariantSearch(simulator, request, options).run(),
+    rounds: searchVariant(simulator, request, options),
     results: [] as RunResult[],
   }));
   for (let round = 1; active.length > 0; round++) {

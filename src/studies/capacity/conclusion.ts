@@ -1,20 +1,20 @@
 /** Turns the probes of one variant into its result. */
 
-import { formatPercent } from '../../kernel/format.ts';
-import { toSeconds } from '../../kernel/time.ts';
+import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
-import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { coverageOf, isWithinNoise } from '../confirmation.ts';
 import { scaleLoad } from '../load.ts';
 import type { SimulationRequest } from '../simulator.ts';
 import { isDevice } from '../utilization.ts';
+import type { Confirmed } from './confirm.ts';
 import { bracketOf, isPlateau } from './next-loads.ts';
-import { checksOf } from './probe.ts';
-import type { CapacityOutcome, Probe, VariantCapacity } from './result.ts';
-import { capacityOf, type Explored, type Judged } from './search.ts';
+import { checksIn, type Judged, limitingResults } from './probe.ts';
+import type { CapacityConfirmation, CapacityOutcome, Probe, VariantCapacity } from './result.ts';
+import type { Explored } from './search.ts';
 
 /** With fewer transactions, fewer than 20 lie above the 99th percentile. */
 const FEW_TRANSACTIONS = 2000;
@@ -23,45 +23,102 @@ const CREDITS_EMPTIED =
   'the load would use up burst credits, so the search used `start.burst_credits: empty`. Set ' +
   'it to `full` for the capacity during a burst';
 
+const NOT_CONFIRMED =
+  'the capacity is not confirmed: it comes from short runs with one seed, which leave out ' +
+  'checkpoints and vacuum';
+
 export function conclude({ run, seed }: SimulationRequest, explored: Explored): VariantCapacity {
-  const { isClosed, start, windows, fullRuns } = explored;
-  const isLowered = fullRuns[0]?.passes === false;
-  const deciding = isLowered ? fullRuns : windows;
-  const capacity = capacityOf(deciding, isClosed);
-  const { low, high } = bracketOf(deciding);
-  const isFlat = isClosed && capacity !== null && (capacity !== low || isPlateau(deciding));
-  const next = isFlat ? null : high;
-  const today = windows[0]!;
-  const shown = capacity ?? high!;
+  const { peaks, others, confirmed } = explored;
+  const { passed = [], repeated = [], failed = null, all = [] } = confirmed ?? {};
+  const peak = peaks.find(({ peakAt }) => peakAt === failed?.peakAt) ?? peaks[0]!;
+  const { windows, isClosed } = peak;
+  const found = peaks[0]!.capacity;
+  const atPeak = passed.find(({ peakAt }) => peakAt === peak.peakAt) ?? passed[0];
+  const capacity = atPeak ?? (failed ? null : found);
+  const { low, high } = bracketOf(windows);
+  const isFlat = isClosed && !failed && found !== null && (found !== low || isPlateau(windows));
+  const next = failed ?? (isFlat ? null : high);
+  const today = failed?.factor === 1 ? failed : windows[0]!;
+  const shown = capacity ?? next!;
   const limit = next ?? shown;
+  const screened = capacity ? peak.nearest(capacity.factor) : shown;
+  const start = Object.assign({}, ...peaks.map((each) => each.start));
   const ascending = (probes: readonly Judged[]) => [...probes].sort((a, b) => a.factor - b.factor);
   const known = new Set(run.warnings.map(problemText));
-  const judged = isLowered ? shown : (fullRuns[0] ?? shown);
+  const judged = passed.find(({ isFullRun }) => isFullRun) ?? screened;
+  const deciding = [shown, ...passed, ...repeated, ...(capacity ? others : [])];
+  const confirmation = passed.length > 0 ? confirmationOf(confirmed!, found!) : null;
   return {
     variant: run.variant,
     seed,
     loop: isClosed ? 'closed' : 'open',
-    peakAt: loadVaries(run.scenario) ? toSeconds(peakLoad(run.scenario).at) : null,
+    peakAt: peak.peakAt,
+    peaks: peaks.flatMap(({ peakAt }) => peakAt ?? []).sort((a, b) => a - b),
     outcome: outcomeOf(capacity, next, isFlat),
     today: plain(today),
     capacity: capacity && plain(capacity),
     next: next && plain(next),
-    headroom: capacity && headroomOf(capacity, today, isClosed),
+    headroom: capacity && headroomOf(failed ? null : found, capacity, today, isClosed),
     resolution: capacity && next && next.factor / capacity.factor - 1,
     bottleneck: limit.bottleneck,
-    checks: checksOf(judged.trial),
+    checks: checksIn(deciding.map(({ trial }) => trial)),
     set: capacity && { ...scaleLoad(run, capacity.factor), ...start },
-    probes: [...ascending(windows), ...ascending(fullRuns)].map(plain),
+    confirmation,
+    probes: [...peaks.map((each) => each.windows), all].flatMap(ascending).map(plain),
     ...warningFields([
       ...warnIf('start.burst_credits' in start, { code: 'assumed-value' }, CREDITS_EMPTIED),
-      ...ownWarnings(run, limit, isClosed),
-      ...new Map(primaryWarnings(shown).map((each) => [each.text, each])).values(),
+      ...(capacity ? confirmationWarnings(confirmation, confirmed?.isWholeSkipped) : []),
+      ...ownWarnings(run, limit, isClosed, confirmation),
+      ...new Map(primaryWarnings(screened).map((each) => [each.text, each])).values(),
       ...codedWarnings(judged.trial.result).filter(
-        ({ code, text }) => !known.has(text) && (judged.isFullRun || code !== 'before-checkpoint'),
+        ({ code, text }) => !known.has(text) && code !== 'before-checkpoint',
       ),
     ]),
     confidence: limit.trial.result.confidence ?? [],
   };
+}
+
+function confirmationOf({ passed, repeated }: Confirmed, found: Judged): CapacityConfirmation {
+  const steady = passed.filter(({ isSteady }) => isSteady);
+  const partial = steady.find(({ trial }) => !coverageOf(trial).hasWholeCycle);
+  const shown = partial ?? passed[0]!;
+  const results = repeated.flatMap(({ trial }) => limitingResults(trial));
+  return {
+    seconds: shown.measuredSeconds,
+    ...coverageOf(shown.trial),
+    hasFullRun: passed.some(({ isFullRun }) => isFullRun),
+    seeds: repeated.map(({ seed }) => seed),
+    withinNoise: [...new Set(results.map(({ text }) => text))].filter((text) =>
+      isWithinNoise(results.filter((each) => each.text === text)),
+    ),
+    unconfirmedLoad: found.load,
+  };
+}
+
+function confirmationWarnings(
+  done: CapacityConfirmation | null,
+  isWholeSkipped = false,
+): Warning[] {
+  if (done === null) return [{ code: 'unconfirmed', text: NOT_CONFIRMED }];
+  const { seconds, cycleSeconds, hasWholeCycle, withinNoise } = done;
+  const gaps = [
+    !hasWholeCycle &&
+      `only ${formatRoughSeconds(seconds)} of a checkpoint cycle of about ` +
+        `${formatRoughSeconds(cycleSeconds!)} were simulated`,
+    isWholeSkipped && 'the whole scenario was not run',
+  ].filter(Boolean);
+  const partly =
+    `the capacity is only partly confirmed: to limit the time of the search, ${gaps.join(', and ')}. ` +
+    '--full runs the whole scenario, and up to ten times as much of the cycle';
+  return [
+    ...warnIf(gaps.length > 0, { code: 'unconfirmed' }, partly),
+    ...withinNoise.map((check): Warning => {
+      const text =
+        `${check} holds at the capacity by less than it varies between seeds, so the margin is ` +
+        'within the noise; plan for less load';
+      return { code: 'within-noise', check, text };
+    }),
+  ];
 }
 
 function plain({ trial, ...probe }: Judged): Probe {
@@ -74,14 +131,20 @@ function outcomeOf(capacity: Probe | null, next: Probe | null, isFlat: boolean):
   return next === null ? 'at least' : 'found';
 }
 
-function headroomOf(capacity: Probe, today: Probe, isClosed: boolean): number {
-  const byThroughput = isClosed && !capacity.isFullRun && today.throughput > 0;
-  return byThroughput ? capacity.throughput / today.throughput : capacity.factor;
+/** In a closed loop, compares the throughput of today's window with that of `found`, if given. */
+function headroomOf(found: Probe | null, capacity: Probe, today: Probe, isClosed: boolean): number {
+  const byThroughput = isClosed && found !== null && today.throughput > 0;
+  return byThroughput ? found.throughput / today.throughput : capacity.factor;
 }
 
-function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): Warning[] {
+function ownWarnings(
+  { scenario }: Run,
+  limit: Judged,
+  isClosed: boolean,
+  confirmation: CapacityConfirmation | null,
+): Warning[] {
   const warnings: Warning[] = [];
-  const { bottleneck, resources, throughput, measuredSeconds, isFullRun } = limit;
+  const { bottleneck, resources, throughput, measuredSeconds } = limit;
   const device = resources.find(isDevice);
   if (bottleneck?.kind === 'sessions' && bottleneck.utilization > 0.5 && device) {
     const { subject } = bottleneck;
@@ -93,12 +156,12 @@ function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): Warni
     warnings.push({ code: 'session-limit', clients: subject, sessions: count, text });
   }
   const writeBack = limit.trial.result.writeBack?.find(({ demand }) => demand >= SATURATED);
-  if (writeBack && !isFullRun) {
+  if (writeBack && confirmation === null) {
     const { server, demand } = writeBack;
     const text =
       `the disk load of ${server} includes an estimate of write-back, because the ` +
       'runs end before the first checkpoint. Latencies leave it out, and are higher near the ' +
-      'capacity. To simulate it, add --set start.steady=true (slow)' +
+      'capacity' +
       (isClosed ? '. Closed-loop sessions would then slow down rather than fail' : '');
     warnings.push({ code: 'estimated-write-back', server, demand, text });
   }
@@ -111,7 +174,10 @@ function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): Warni
   }
   const isCold = [...scenario.servers.values()].some(({ start }) => start.buffers === 'cold');
   const cold = 'servers start with cold caches, which a short run does not fill';
-  return [...warnings, ...warnIf(isCold && !isFullRun, { code: 'model-limit' }, cold)];
+  return [
+    ...warnings,
+    ...warnIf(isCold && !confirmation?.hasFullRun, { code: 'model-limit' }, cold),
+  ];
 }
 
 /** Describes what the load at the capacity costs or leaves out on each primary. */

@@ -104,7 +104,13 @@ function between(low: number, high: Sample, resolution: number): number[] {
 }
 
 /** Returns the factor whose load an overloaded probe could carry; null if it nearly kept up. */
-function servedFactor({ factor, load, throughput, overload, diskDemand }: Sample): number | null {
+export function servedFactor({
+  factor,
+  load,
+  throughput,
+  overload,
+  diskDemand,
+}: Sample): number | null {
   const share = throughput / load / Math.max(1, diskDemand ?? 0);
   return overload !== null && share > 0 && share < 0.97 ? factor * share : null;
 }

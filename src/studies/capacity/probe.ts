@@ -1,40 +1,58 @@
 /** Judges one simulation of a capacity search. */
-import { toSeconds } from '../../kernel/time.ts';
+import { SECOND, toSeconds } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
-import { loadAt, peakLoad } from '../../scenario/offered-load.ts';
+import { loadAt } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
+import { marginOf } from '../confirmation.ts';
 import { overloadOf } from '../overload.ts';
+import type { SimulationRequest } from '../simulator.ts';
 import { bottleneck, utilizations } from '../utilization.ts';
-import { scopeOf } from '../window.ts';
+import { idleGroupOf, scopeOf } from '../window.ts';
 import type { CheckAtCapacity, Probe } from './result.ts';
+
+/** A part of a search. It yields each batch of simulations that it needs, and gets the results. */
+export type Rounds<T> = AsyncGenerator<readonly SimulationRequest[], T, readonly RunResult[]>;
 
 /** A simulated run at `factor` times the scenario's load. */
 export interface Trial {
   readonly factor: number;
-  readonly isFullRun: boolean;
+  /**
+   * `window`: a short run at a peak; `steady`: a longer one in the steady state; `whole`: the
+   * scenario without its faults; `full`: the scenario as written.
+   */
+  readonly kind: 'window' | 'steady' | 'whole' | 'full';
+  /** The second of the scenario whose load is reported; null if the load is constant. */
+  readonly peakAt: number | null;
   readonly run: Run;
   readonly result: RunResult;
 }
 
+export interface Judged extends Probe {
+  readonly trial: Trial;
+}
+
 /** Judges a trial. `today` is the window at the scenario's own load. */
-export function probeOf(trial: Trial, today: Trial): Probe {
-  const { factor, isFullRun, run, result } = trial;
+export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
+  const { factor, kind, peakAt, run, result } = trial;
   const { metrics } = result;
   const { scenario } = run;
+  const isFullRun = isWhole(trial);
   const overload = isFullRun ? null : overloadOf(run, result);
   const failed = checksOf(trial).flatMap(({ result: outcome }, i) => {
     if (outcome === null || outcome.holds) return [];
     const isLimit = factor > 1 && today.result.slo![i]!.holds;
     return isLimit || !isBudgetOrFloor(scenario.slo[i]!) ? [outcome] : [];
   });
-  const { rate, sessions } = isFullRun ? peakLoad(scenario) : loadAt(scenario, scenario.warmup);
+  const at = isFullRun && peakAt !== null ? Math.round(peakAt * SECOND) : scenario.warmup;
+  const { rate, sessions } = loadAt(scenario, at);
   const ofClosedLoops = [...scenario.workload.clients.values()]
     .filter((group) => group.rate === null)
     .reduce((sum, group) => sum + loadOfSessions(group, result), 0);
   return {
+    trial,
     factor,
     load: rate + ofClosedLoops,
     throughput: read(metrics).amount('throughput.tps'),
@@ -47,21 +65,54 @@ export function probeOf(trial: Trial, today: Trial): Probe {
     bottleneck: bottleneck(run, result),
     diskDemand: result.writeBack ? Math.max(...result.writeBack.map(({ demand }) => demand)) : null,
     isFullRun,
+    isSteady: kind === 'steady',
+    seed: result.seed,
+    peakAt,
     measuredSeconds: toSeconds(scenario.duration - scenario.warmup),
   };
 }
 
+/** Returns each `slo` check with its worst result in the trials that can judge it. */
+export function checksIn(trials: readonly Trial[]): CheckAtCapacity[] {
+  const all = trials.map((trial) => ({ trial, checks: checksOf(trial) }));
+  return trials[0]!.run.scenario.slo.map((check, i) => {
+    const own = all.map(({ trial, checks }) => ({ trial, check: checks[i]! }));
+    const margin = ({ check: { result } }: (typeof own)[number]) =>
+      marginOf(result!) ?? (result!.holds ? 0 : -1);
+    const judged = own.filter((each) => each.check.result).sort((a, b) => margin(a) - margin(b));
+    // A quiet peak misses a floor on throughput that the scenario meets.
+    const chosen = isBudgetOrFloor(check)
+      ? (judged.find(({ trial }) => isWhole(trial)) ?? judged.at(-1))
+      : judged[0];
+    return (chosen ?? own.find((each) => each.check.needs !== 'work') ?? own[0]!).check;
+  });
+}
+
+/** Returns the results of the checks that a trial can judge and that less load would repair. */
+export function limitingResults(trial: Trial): ComparisonResult[] {
+  const { slo } = trial.run.scenario;
+  return checksOf(trial).flatMap(({ result }, i) =>
+    result === null || isBudgetOrFloor(slo[i]!) ? [] : result,
+  );
+}
+
 /** Returns each `slo` check with its result, if the trial can judge it. */
-export function checksOf({ run, result, isFullRun }: Trial): CheckAtCapacity[] {
-  return run.scenario.slo.map((check, i) => {
+function checksOf(trial: Trial): CheckAtCapacity[] {
+  const { kind, run, result } = trial;
+  return run.scenario.slo.map((check, i): CheckAtCapacity => {
     const { text } = check;
     const scope = scopeOf(check);
-    if (isFullRun) return { text, result: result.slo![i]!, needs: null };
-    if (scope !== 'window') return { text, result: null, needs: scope };
     const outcome = result.slo![i]!;
-    if (hasNoSamples(outcome)) return { text, result: null, needs: 'samples' };
+    const isCovered = kind === 'full' || (kind === 'whole' && scope === 'duration');
+    if (scope !== 'window' && !isCovered) return { text, result: null, needs: scope };
+    if (idleGroupOf(check, run, result) !== null) return { text, result: null, needs: 'work' };
+    if (!isWhole(trial) && hasNoSamples(outcome)) return { text, result: null, needs: 'samples' };
     return { text, result: outcome, needs: null };
   });
+}
+
+function isWhole({ kind }: Trial): boolean {
+  return kind === 'whole' || kind === 'full';
 }
 
 /** Whether the group's sessions start transactions on a timetable, and `scaleLoad` changes it. */
@@ -79,9 +130,12 @@ function hasNoSamples({ left, right }: ComparisonResult): boolean {
 }
 
 /**
- * Whether a check is on cost or throughput. Less load does not repair such a check, so it limits
- * only loads above today's, and only if it passes today.
+ * Whether a check is on cost or throughput, or asks for at least some total. Less load does not
+ * repair such a check, so it limits only loads above today's, and only if it passes today.
  */
 function isBudgetOrFloor(check: Comparison): boolean {
+  const { left, operator, right } = check;
+  const bound = operator.startsWith('>') ? right : operator.startsWith('<') ? left : null;
+  if (bound?.kind === 'number' && scopeOf(check) === 'duration') return true;
   return metricsOf(check).some(({ name }) => /^cost\.|(^|\.)throughput\.\w+$/.test(name));
 }

@@ -28,6 +28,11 @@ export interface Probe {
   readonly diskDemand: number | null;
   /** Whether this ran the whole scenario rather than a window. */
   readonly isFullRun: boolean;
+  /** Whether this is a confirmation run in the steady state, with checkpoints and vacuum. */
+  readonly isSteady: boolean;
+  readonly seed: number;
+  /** The second of the scenario whose load was multiplied; null if the load is constant. */
+  readonly peakAt: number | null;
   readonly measuredSeconds: number;
 }
 
@@ -44,8 +49,28 @@ export interface CheckAtCapacity {
   readonly text: string;
   /** Null if the check was not judged. */
   readonly result: ComparisonResult | null;
-  /** What a check that was not judged needs. */
-  readonly needs: 'faults' | 'duration' | 'samples' | null;
+  /** What a check that was not judged needs; `work` if it names a client group that did none. */
+  readonly needs: 'faults' | 'duration' | 'samples' | 'work' | null;
+}
+
+/** The runs that passed at the capacity after the short ones. */
+export interface CapacityConfirmation {
+  /** The measured length of the run in the steady state, in seconds. */
+  readonly seconds: number;
+  /** The seconds between checkpoints; null if no server writes pages. */
+  readonly cycleSeconds: number | null;
+  /** Whether every run in the steady state measured a whole checkpoint cycle, or needs none. */
+  readonly hasWholeCycle: boolean;
+  /** The vacuums that completed in that run. */
+  readonly vacuums: number;
+  /** Whether the whole scenario was run too. */
+  readonly hasFullRun: boolean;
+  /** The seeds with which the tightest run passed. */
+  readonly seeds: readonly number[];
+  /** The checks whose margin is less than their spread over those seeds. */
+  readonly withinNoise: readonly string[];
+  /** The load that passed in short runs, in transactions per second. */
+  readonly unconfirmedLoad: number;
 }
 
 export interface VariantCapacity extends Readonly<Warned> {
@@ -53,10 +78,12 @@ export interface VariantCapacity extends Readonly<Warned> {
   readonly seed: number;
   /** `closed` if no client group has a rate, so that load is a number of sessions. */
   readonly loop: 'open' | 'closed';
-  /** The second of the scenario at which its load peaks; null if the load is constant. */
+  /** The second of the scenario that has the limiting peak; null if the load is constant. */
   readonly peakAt: number | null;
+  /** The seconds of all peaks that were tested; empty if the load is constant. */
+  readonly peaks: readonly number[];
   readonly outcome: CapacityOutcome;
-  /** The scenario's own load, at its peak. */
+  /** The scenario's own load, at that peak. */
   readonly today: Probe;
   readonly capacity: Probe | null;
   /** The lowest load that failed; null for `plateau` and `at least`. */
@@ -70,7 +97,9 @@ export interface VariantCapacity extends Readonly<Warned> {
   readonly checks: readonly CheckAtCapacity[];
   /** The changes that put the scenario at its capacity, as in a variant's `set`. */
   readonly set: Changes | null;
-  /** In ascending order of load, windows before full runs. */
+  /** Null if no load passes, or the capacity was not confirmed. */
+  readonly confirmation: CapacityConfirmation | null;
+  /** In ascending order of load: the windows of each peak, then the confirmation runs. */
   readonly probes: readonly Probe[];
   /** The error range of each server that is CPU-bound at capacity. */
   readonly confidence: Confidence[];

@@ -1,0 +1,246 @@
+/** Confirms the capacity that windows have found in longer runs, and lowers it until they pass. */
+import { toSeconds } from '../../kernel/time.ts';
+import type { Run } from '../../scenario/variants.ts';
+import {
+  CONFIRMATION_WORK,
+  confirmationChanges,
+  coverageOf,
+  marginOf,
+  otherSeeds,
+  workPerTransaction,
+} from '../confirmation.ts';
+import { scaleLoad } from '../load.ts';
+import { nominalRate, phasesOf } from '../load-profile.ts';
+import type { Changes, Derived } from '../simulator.ts';
+import { scopeOf, withoutFaults } from '../window.ts';
+import { bracketOf, LEAST_FACTOR, servedFactor } from './next-loads.ts';
+import type { PeakSearch, SearchContext } from './peak-search.ts';
+import { type Judged, judgeTrial, limitingResults, type Rounds } from './probe.ts';
+
+export interface Confirmed {
+  /** The runs at the capacity, the steady run of the first peak first; empty if no load passes. */
+  readonly passed: readonly Judged[];
+  /** The tightest of them, and its repetitions with other seeds. */
+  readonly repeated: readonly Judged[];
+  /** The failing run with the lowest load; null if none failed. */
+  readonly failed: Judged | null;
+  readonly all: readonly Judged[];
+  /** Whether running the whole scenario could have decided a check, but cost too much. */
+  readonly isWholeSkipped: boolean;
+}
+
+/** A peak in the steady state, or the whole scenario from its own start. */
+type Subject = PeakSearch | 'whole';
+
+/** Work is in estimated CPU seconds. The whole scenario is run if it takes no more than this. */
+const WHOLE_WORK = 15;
+/** With `full`, a run in the steady state may take this many times its usual work. */
+const FULL_FACTOR = 10;
+/** The widest bracket that is accepted, by the work that confirmation has taken so far. */
+const BRACKETS = [
+  { spent: 40, width: 0.3 },
+  { spent: 8, width: 0.1 },
+];
+/** A load that the whole scenario will not test stays this far below that of the windows. */
+const CAUTION = 0.95;
+/** The first step down from a failure is between these factors. */
+const STEPS = [0.7, 0.95] as const;
+/** Besides the tightest peak, this many that write are confirmed. */
+const MOST_OTHER_PEAKS = 2;
+
+export class Confirmer {
+  private readonly context: SearchContext;
+  private readonly peaks: readonly PeakSearch[];
+  private readonly first: PeakSearch;
+  private readonly isFull: boolean;
+  private readonly done: { subject: Subject; probe: Judged }[] = [];
+  private failed: { subject: Subject; probe: Judged } | null = null;
+
+  /** The first of `peaks` has the lowest capacity. `isFull` lifts the limit on the whole run. */
+  constructor(context: SearchContext, peaks: readonly PeakSearch[], isFull: boolean) {
+    this.context = context;
+    this.peaks = peaks;
+    this.first = peaks[0]!;
+    this.isFull = isFull;
+  }
+
+  async *run(): Rounds<Confirmed> {
+    let factor: number | null = this.firstFactor();
+    while (factor !== null) {
+      const runs: Runs | null = yield* this.confirm(factor);
+      if (runs !== null) return this.outcome(runs, this.skipsWhole(factor));
+      factor = yield* this.lower();
+    }
+    return this.outcome({ passed: [], repeated: [] }, false);
+  }
+
+  private outcome(runs: Runs, isWholeSkipped: boolean): Confirmed {
+    const all = this.done.map(({ probe }) => probe);
+    return { failed: this.failed?.probe ?? null, all, isWholeSkipped, ...runs };
+  }
+
+  private firstFactor(): number {
+    const { factor } = this.first.capacity!;
+    const isAtLimit = !this.first.isClosed && bracketOf(this.first.windows).high !== null;
+    if (!isAtLimit || !this.skipsWhole(factor)) return factor;
+    return this.first.rounded(Math.max(CAUTION * factor, factor >= 1 ? 1 : 0));
+  }
+
+  /** Returns the runs at `factor`, or null as soon as one fails. */
+  private async *confirm(factor: number): Rounds<Runs | null> {
+    const { seed } = this.context;
+    const passed = new Map<Subject, Judged>();
+    for (const subject of this.subjectsAt(factor)) {
+      const [probe] = yield* this.probe(subject, factor, [seed]);
+      if (probe === undefined) continue;
+      if (!probe.passes) return this.fail(subject, probe);
+      passed.set(subject, probe);
+    }
+    const [tightest] = [...passed]
+      .filter(([subject, probe]) => subject !== 'whole' || this.canRepeat(probe))
+      .sort(([, a], [, b]) => leastMargin(a) - leastMargin(b));
+    if (tightest === undefined) return { passed: [...passed.values()], repeated: [] };
+    const [subject, own] = tightest;
+    const again = yield* this.probe(subject, factor, otherSeeds(seed));
+    const failure = again.find(({ passes }) => !passes);
+    if (failure) return this.fail(subject, failure);
+    return { passed: [...passed.values()], repeated: [own, ...again] };
+  }
+
+  private fail(subject: Subject, probe: Judged): null {
+    this.failed = { subject, probe };
+    return null;
+  }
+
+  /** Returns the highest factor found at which the run that failed passes; null if none does. */
+  private async *lower(): Rounds<number | null> {
+    const { subject, probe: first } = this.failed!;
+    let low: number | null = null;
+    let step = 1;
+    for (;;) {
+      const high = this.failed!.probe;
+      step = Math.min(step * step, stepFrom(high));
+      const factor: number | null = low ? this.between(low, high.factor) : this.below(high, step);
+      if (factor === null) return low;
+      const [probe] = yield* this.probe(subject, factor, [first.seed]);
+      if (probe === undefined) return low;
+      if (probe.passes) low = factor;
+      else this.fail(subject, probe);
+    }
+  }
+
+  /** Steps down, stopping at today's load on the way so that the answer says whether it passes. */
+  private below({ factor: high }: Judged, step: number): number | null {
+    const least = high > 1 ? 1 : LEAST_FACTOR;
+    const factor = this.first.rounded(Math.max(least, step * high), Math.floor);
+    return factor < high ? factor : null;
+  }
+
+  private between(low: number, high: number): number | null {
+    const spent = this.done.reduce((sum, { probe }) => sum + (probe.trial.result.work ?? 0), 0);
+    const wide = this.isFull ? undefined : BRACKETS.find((each) => spent > each.spent);
+    if (high / low <= 1 + Math.max(this.context.resolution, wide?.width ?? 0)) return null;
+    const factor = this.first.rounded(Math.sqrt(low * high));
+    return factor > low && factor < high ? factor : null;
+  }
+
+  private subjectsAt(factor: number): Subject[] {
+    const writing = this.peaks
+      .slice(1)
+      .filter((peak) => coverageOf(peak.nearest(factor).trial).cycleSeconds !== null);
+    const hasWhole = this.isFull || (this.wantsWhole && !this.skipsWhole(factor));
+    const whole = hasWhole ? ['whole' as const] : [];
+    return [this.first, ...writing.slice(0, MOST_OTHER_PEAKS), ...whole];
+  }
+
+  /** Whether the whole scenario, without its faults, can decide a check. */
+  private get wantsWhole(): boolean {
+    return this.context.run.scenario.slo.some((check) => scopeOf(check) !== 'faults');
+  }
+
+  private skipsWhole(factor: number): boolean {
+    return !this.isFull && this.wantsWhole && this.wholeWork(factor) > WHOLE_WORK;
+  }
+
+  private canRepeat({ trial }: Judged): boolean {
+    return this.isFull || (trial.result.work ?? 0) <= CONFIRMATION_WORK;
+  }
+
+  /** Predicts the work of the whole scenario, charging each phase like the most similar peak. */
+  private wholeWork(factor: number): number {
+    const scenario = { ...this.context.run.scenario, warmup: 0 };
+    return phasesOf(scenario).reduce((sum, phase) => {
+      const distance = ({ phase: { levels } }: PeakSearch) =>
+        [...phase.levels].reduce((all, [name, own]) => {
+          const other = levels.get(name)!;
+          return all + Math.abs(own - other) / (own + other || 1);
+        }, 0);
+      const peak = this.peaks.reduce((best, each) =>
+        distance(each) < distance(best) ? each : best,
+      );
+      const share = nominalRate(scenario, phase) / nominalRate(scenario, peak.phase) || 0;
+      const transactions =
+        Math.min(1, share) * peak.tpsAt(factor) * toSeconds(phase.to - phase.from);
+      return sum + transactions * workPerTransaction(peak.nearest(factor).trial.result);
+    }, 0);
+  }
+
+  /** Returns a probe for each seed, simulating those that are new; none if the run is invalid. */
+  private async *probe(subject: Subject, factor: number, seeds: number[]): Rounds<Judged[]> {
+    const known = (seed: number) =>
+      this.done.find(
+        (each) =>
+          each.subject === subject && each.probe.factor === factor && each.probe.seed === seed,
+      )?.probe;
+    const missing = seeds.filter((seed) => known(seed) === undefined);
+    if (missing.length > 0) {
+      const derived = await this.derive(subject, factor);
+      if (!derived.ok) return [];
+      const { run } = derived;
+      const { windows, peakAt } = subject === 'whole' ? this.first : subject;
+      const kind = subject !== 'whole' ? 'steady' : this.isFull ? 'full' : 'whole';
+      for (const result of yield missing.map((seed) => ({ run, seed }))) {
+        const probe = judgeTrial({ kind, factor, peakAt, run, result }, windows[0]!.trial);
+        this.done.push({ subject, probe });
+      }
+    }
+    return seeds.map((seed) => known(seed)!);
+  }
+
+  private derive(subject: Subject, factor: number): Promise<Derived> {
+    const { simulator, run, transactions } = this.context;
+    if (subject === 'whole') {
+      const faults = this.isFull ? {} : withoutFaults(run);
+      return simulator.derive(run, { ...scaleLoad(run, factor), ...faults });
+    }
+    const { frozen } = subject;
+    const steady = confirmationChanges(frozen, subject.nearest(factor).trial, {
+      tps: subject.tpsAt(factor),
+      work: this.isFull ? FULL_FACTOR * CONFIRMATION_WORK : CONFIRMATION_WORK,
+      transactions: transactions && 2 * transactions,
+    });
+    const changes = { ...steady, ...scaleLoad(frozen, factor), ...writtenCredits(run) };
+    return simulator.derive(frozen, changes);
+  }
+}
+
+type Runs = Pick<Confirmed, 'passed' | 'repeated'>;
+
+/** A scenario that sets `start.burst_credits` asks for the capacity in that state. */
+function writtenCredits({ values }: Run): Changes {
+  const credits = (values['start'] as Changes | undefined)?.['burst_credits'];
+  return credits === undefined ? {} : { 'start.burst_credits': credits };
+}
+
+/** Returns the margin of the check that is nearest to its limit, or furthest beyond it. */
+function leastMargin({ trial }: Judged): number {
+  return Math.min(1, ...limitingResults(trial).flatMap((each) => marginOf(each) ?? []));
+}
+
+/** Guesses the share of a failing load that passes. */
+function stepFrom(failure: Judged): number {
+  const served = servedFactor(failure);
+  const [least, most] = STEPS;
+  if (served !== null) return (most * served) / failure.factor;
+  return Math.max(least, Math.min(most, 1 + leastMargin(failure) / 2));
+}

@@ -1,0 +1,221 @@
+/** Searches the capacity at one peak of a scenario, in short windows at constant load. */
+import { significant } from '../../kernel/format.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import { read } from '../../measure/reading.ts';
+import { loadAt, loadVaries } from '../../scenario/offered-load.ts';
+import type { Problem } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { workPerTransaction } from '../confirmation.ts';
+import { scaleLoad } from '../load.ts';
+import type { Phase } from '../load-profile.ts';
+import { FULL_DISK } from '../overload.ts';
+import type { Changes, SimulationRequest, Simulator } from '../simulator.ts';
+import { expectedTps, WINDOW_TRANSACTIONS, windowChanges } from '../window.ts';
+import { bracketOf, curveFactors, isPlateau, nextFactors } from './next-loads.ts';
+import { isPaced, type Judged, judgeTrial, type Rounds } from './probe.ts';
+
+/** The parts of a search that all of its peaks share. */
+export interface SearchContext extends SimulationRequest {
+  readonly simulator: Simulator;
+  readonly resolution: number;
+  /** The transactions to measure at each load; undefined to choose them by their cost. */
+  readonly transactions: number | undefined;
+}
+
+const MOST_ROUNDS = 30;
+/** The length of the run that measures a closed loop's throughput to size the first window. */
+const PILOT_TRANSACTIONS = 1000;
+/** The length of the first window, which measures the demands, and the least length of any. */
+const FEWEST_TRANSACTIONS = 2500;
+/** The estimated CPU seconds that a window may take. */
+const WINDOW_WORK = 1;
+/** Today's load is far from the capacity if it passes with every resource less busy than this. */
+const FAR_UTILIZATION = 0.5;
+
+export class PeakSearch {
+  readonly phase: Phase;
+  /** The run with its load held at the peak. */
+  readonly frozen: Run;
+  /** The second of the scenario that has this load; null if the load is constant. */
+  readonly peakAt: number | null;
+  /** The changes to `start` that the search has made. */
+  start: Changes = {};
+  /** The first is at today's load. */
+  windows: Judged[] = [];
+  /** Why the last load that could not be simulated is invalid. */
+  problems: readonly Problem[] = [];
+  private readonly context: SearchContext;
+  private pilotTps: number | undefined;
+
+  constructor(context: SearchContext, peak: Phase, frozen: Run) {
+    this.context = context;
+    this.phase = peak;
+    this.frozen = frozen;
+    this.peakAt = loadVaries(context.run.scenario) ? toSeconds(peak.at) : null;
+  }
+
+  /** Whether no group that works at this peak has a rate, so that load is a number of sessions. */
+  get isClosed(): boolean {
+    const { scenario } = this.frozen;
+    return loadAt(scenario, 0).rate === 0 && ![...scenario.workload.clients.values()].some(isPaced);
+  }
+
+  /** False if only jobs work at this peak. */
+  get isScalable(): boolean {
+    return this.keyOf(2) !== this.keyOf(1);
+  }
+
+  /** The highest passing window: in a closed loop, the one with the highest throughput. */
+  get capacity(): Judged | null {
+    const { low } = bracketOf(this.windows);
+    if (low === null || !this.isClosed) return low;
+    return this.windows
+      .filter(({ factor }) => factor <= low.factor)
+      .reduce((best, each) => (each.throughput > best.throughput ? each : best));
+  }
+
+  /** Simulates today's load, unless that is done. `windows` stays empty if it cannot run. */
+  async *measureToday(): Rounds<void> {
+    if (this.windows.length > 0) return;
+    if (this.hasClosedLoop && this.pilotTps === undefined) yield* this.pilot();
+    this.windows = yield* this.probe([1], this.transactions);
+    const [today] = this.windows;
+    if (today === undefined) return;
+    const isFar = today.passes && (today.bottleneck?.utilization ?? 0) < FAR_UTILIZATION;
+    const isBrief = this.context.transactions === undefined;
+    if (!isFar && isBrief && this.transactions > 2 * FEWEST_TRANSACTIONS) {
+      const { transactions } = this;
+      this.windows = [];
+      this.windows = yield* this.probe([1], transactions);
+    }
+    yield* this.restartIfTransient();
+  }
+
+  /** Tries loads until one fails within the resolution of one that passes. */
+  async *search(): Rounds<void> {
+    for (let round = 0; round < MOST_ROUNDS; round++) {
+      const { windows } = this;
+      const isFlat = this.isClosed && isPlateau(windows);
+      const factors = isFlat ? [] : this.untried(nextFactors(windows, this.context.resolution));
+      const added =
+        factors.length > 0
+          ? yield* this.probe(factors, this.transactions)
+          : yield* this.probe(this.untried(curveFactors(windows)), this.curveTransactions);
+      if (added.length === 0) return;
+      this.windows.push(...added);
+      yield* this.restartIfTransient();
+    }
+  }
+
+  /** Returns a window that tells whether `factor` passes, and simulates one only if none does. */
+  async *test(factor: number): Rounds<Judged> {
+    for (;;) {
+      const { low, high } = bracketOf(this.windows);
+      if (high !== null && high.factor <= factor) return high;
+      if (low!.factor >= factor || this.keyOf(low!.factor) === this.keyOf(factor)) return low!;
+      const added = yield* this.probe([factor], this.transactions);
+      if (added.length === 0) return low!;
+      this.windows.push(...added);
+      yield* this.restartIfTransient();
+    }
+  }
+
+  /** Rounds a factor, in a closed loop to whole sessions. */
+  rounded(factor: number, whole = Math.round): number {
+    const { sessions } = loadAt(this.frozen.scenario, 0);
+    return this.isClosed && sessions > 0
+      ? Math.max(1, whole(factor * sessions)) / sessions
+      : significant(factor, 4);
+  }
+
+  /** Returns the window whose load is nearest to `factor`, preferring one that passes. */
+  nearest(factor: number): Judged {
+    const passing = this.windows.filter(({ passes }) => passes);
+    const distance = (each: Judged) => Math.max(each.factor / factor, factor / each.factor);
+    return (passing.length > 0 ? passing : this.windows).reduce((best, each) =>
+      distance(each) < distance(best) ? each : best,
+    );
+  }
+
+  /** Predicts the load at `factor`. Closed loops slow down once the bottleneck is saturated. */
+  tpsAt(factor: number): number {
+    if (!this.hasClosedLoop) return factor * expectedTps(this.frozen);
+    if (this.windows.length === 0) return factor * (this.pilotTps ?? expectedTps(this.frozen));
+    const known = this.nearest(factor);
+    const spare = this.isClosed ? 1 / (known.bottleneck?.utilization ?? 0) : Infinity;
+    return known.load * Math.min(factor / known.factor, spare);
+  }
+
+  private get hasClosedLoop(): boolean {
+    const { scenario } = this.frozen;
+    return [...scenario.workload.clients.values()].some(
+      ({ rate, every, job, countCurve }) => rate === null && every === null && !job && !countCurve,
+    );
+  }
+
+  /** The length of a window: as many transactions as `WINDOW_WORK` pays for at today's cost. */
+  private get transactions(): number {
+    const [today] = this.windows;
+    const affordable = today ? WINDOW_WORK / workPerTransaction(today.trial.result) : 0;
+    const chosen = Math.max(FEWEST_TRANSACTIONS, Math.min(WINDOW_TRANSACTIONS, affordable));
+    return this.context.transactions ?? chosen;
+  }
+
+  /** The length of the windows that only fill gaps in the latency curve. */
+  private get curveTransactions(): number {
+    return Math.min(FEWEST_TRANSACTIONS, this.transactions);
+  }
+
+  private async *pilot(): Rounds<void> {
+    const { simulator, seed } = this.context;
+    const changes = windowChanges(this.frozen, { transactions: PILOT_TRANSACTIONS });
+    const derived = await simulator.derive(this.frozen, changes);
+    if (!derived.ok) return;
+    const [result] = yield [{ run: derived.run, seed }];
+    this.pilotTps = read(result!.metrics).amount('throughput.tps');
+  }
+
+  private keyOf(factor: number): string {
+    return JSON.stringify(scaleLoad(this.frozen, factor));
+  }
+
+  /** Rounds the factors, and drops those that repeat a load. */
+  private untried(factors: readonly number[]): number[] {
+    const known = new Set(this.windows.map(({ factor }) => this.keyOf(factor)));
+    const whole = this.windows.every(({ passes }) => passes) ? Math.ceil : Math.round;
+    return factors
+      .map((factor) => this.rounded(factor, whole))
+      .filter((factor) => !known.has(this.keyOf(factor)) && known.add(this.keyOf(factor)));
+  }
+
+  /** Starts again without burst credits if a load passed only by using them up. */
+  private async *restartIfTransient(): Rounds<void> {
+    const { start: written = {} } = this.frozen.values as { start?: object };
+    const { codedWarnings = [], writeBack = [] } = bracketOf(this.windows).low?.trial.result ?? {};
+    if ('burst_credits' in written || 'start.burst_credits' in this.start) return;
+    const willSpend = writeBack.some((each) => each.demandWithoutCredits > FULL_DISK);
+    if (!willSpend && !codedWarnings.some(({ code }) => code === 'burst-credits')) return;
+    this.start = { 'start.burst_credits': 'empty' };
+    this.windows = [];
+    yield* this.measureToday();
+  }
+
+  /** Simulates the factors. Those beyond the limits of the scenario language are left out. */
+  private async *probe(factors: readonly number[], transactions: number): Rounds<Judged[]> {
+    const { frozen, peakAt } = this;
+    const { simulator, seed } = this.context;
+    const planned: { factor: number; run: Run }[] = [];
+    for (const factor of factors) {
+      const window = windowChanges(frozen, { transactions, tps: this.tpsAt(factor) });
+      const changes = { ...scaleLoad(frozen, factor), ...window, ...this.start };
+      const derived = await simulator.derive(frozen, changes);
+      if (derived.ok) planned.push({ factor, run: derived.run });
+      else this.problems = derived.problems;
+    }
+    if (planned.length === 0) return [];
+    const results = yield planned.map(({ run }) => ({ run, seed }));
+    return planned.map((each, i) =>
+      judgeTrial({ kind: 'window', peakAt, result: results[i]!, ...each }, this.windows[0]?.trial),
+    );
+  }
+}
