@@ -7,13 +7,14 @@ import { SECOND, toSeconds } from '../kernel/time.ts';
 import { read } from '../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../measure/result.ts';
 import { checkpointSegments } from '../postgres/wal/retention.ts';
+import type { Comparison } from '../scenario/checks/expression.ts';
 import type { Server } from '../scenario/model.ts';
 import { writeDuration } from '../scenario/units.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { Changes } from './simulator.ts';
 import { changesTo, copyOf, mapAt } from './size/values.ts';
 import { steadyChanges } from './steady-state.ts';
-import { timedWindow, windowSeconds } from './window.ts';
+import { isBudgetOrFloor, timedWindow, windowSeconds } from './window.ts';
 
 /** A finished run at a constant load, from which the cost and cycles of others are predicted. */
 export interface Sample {
@@ -112,6 +113,22 @@ export function marginOf({ left, right, holds }: ComparisonResult): number | nul
   if (left === null || right === null || left === right) return null;
   const share = Math.abs(left - right) / Math.max(Math.abs(left), Math.abs(right));
   return holds ? share : -share;
+}
+
+/**
+ * Returns the result that decides a check that was evaluated in several runs: the worst of those
+ * that measured it. A floor or budget takes the best, since a quiet peak misses a floor on
+ * throughput that the scenario meets. Null if there are no results.
+ */
+export function decidingResult(
+  check: Comparison,
+  results: readonly ComparisonResult[],
+): ComparisonResult | null {
+  const margin = (result: ComparisonResult) => marginOf(result) ?? (result.holds ? 0 : -1);
+  const measured = results
+    .filter(({ left, right }) => left !== null && right !== null)
+    .sort((a, b) => margin(a) - margin(b));
+  return measured.at(isBudgetOrFloor(check) ? -1 : 0) ?? results[0] ?? null;
 }
 
 /**

@@ -107,7 +107,7 @@ export function peaksOf(scenario: Scenario): Phase[] {
 }
 
 /** Returns a phase's approximate transactions per second, without jobs. */
-export function nominalRate(scenario: Scenario, { levels }: Phase): number {
+export function nominalRate(scenario: Scenario, { levels }: Pick<Phase, 'levels'>): number {
   return groupsOf(scenario).reduce((sum, group) => {
     const level = isJob(group) ? 0 : levels.get(group.name)!;
     if (group.rate !== null) return sum + level;

@@ -118,13 +118,27 @@ export function idleGroupOf(
   result: RunResult,
 ): string | null {
   const names = metricsOf(check).map(({ name }) => name);
-  const idle = [...scenario.workload.clients.keys()].find((group) => {
-    const own = read(result.metrics, `clients.${group}`);
-    const hasWorked =
-      own.exceeds('latency.count') || own.exceeds('errors') || own.exceeds('unfinished');
-    return !hasWorked && names.some((name) => name.startsWith(`clients.${group}.`));
-  });
+  const idle = [...scenario.workload.clients.keys()].find(
+    (group) => names.some((name) => name.startsWith(`clients.${group}.`)) && isIdle(group, result),
+  );
   return idle ?? null;
+}
+
+/** Whether a client group began no transaction in a run. */
+export function isIdle(group: string, { metrics }: RunResult): boolean {
+  const own = read(metrics, `clients.${group}`);
+  return !(own.exceeds('latency.count') || own.exceeds('errors') || own.exceeds('unfinished'));
+}
+
+/**
+ * Whether a check is on cost or throughput, or asks for at least some total. Less load does not
+ * repair such a check.
+ */
+export function isBudgetOrFloor(check: Comparison): boolean {
+  const { left, operator, right } = check;
+  const bound = operator.startsWith('>') ? right : operator.startsWith('<') ? left : null;
+  if (bound?.kind === 'number' && scopeOf(check) === 'duration') return true;
+  return metricsOf(check).some(({ name }) => /^cost\.|(^|\.)throughput\.\w+$/.test(name));
 }
 
 /** Whether a metric is a count or a number of bytes that grows with the length of the run. */

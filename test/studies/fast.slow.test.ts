@@ -106,6 +106,23 @@ describe('an estimate agrees with the full run', () => {
     );
   });
 
+  it('when the mix changes and the rate does not', () => {
+    const run = runOf(`${SERVER}
+workload:
+  pgbench: {scale: 10}
+  clients:
+    readers: {count: 4, run: select-only, rate: {steps: {0s: 100/s, 100s: 40/s}}}
+    writers: {count: 4, run: simple-update, rate: {steps: {0s: 2/s, 100s: 60/s}}}
+    never: {count: 1, run: select-only, rate: {steps: {0s: 0}}}
+expect: [clients.never.errors == 0]
+`);
+    const [fast, full] = [resultOf(simulateFast(run, OPTIONS)), resultOf(simulate(run))];
+    expect(misses(fast, full, 0.2, QUEUEING)).toEqual([]);
+    const peaks = fast.estimated!.windows.filter(({ label }) => label === 'peak');
+    expect([...new Set(peaks.map(({ at }) => at))]).toEqual([0, 100]);
+    expect(fast.expect).toMatchObject([{ undecided: true }]);
+  }, 120_000);
+
   it.runIf(isTurnOf('fast estimate on a schema'))(
     'on an SQL schema in a closed loop with think time',
     async () => {

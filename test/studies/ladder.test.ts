@@ -124,6 +124,27 @@ it('judges the peak of a long run, and lists the checks that need faults', async
   expect(ladder).toMatchObject({ first: 'replicate', unchecked: ['commits.lost == 0'] });
 });
 
+it('judges a peak with fewer transactions, and leaves out a group that does no work', async () => {
+  const { run, simulator } = await load(
+    `
+duration: 1h
+servers: {pg1: {}}
+slo: [clients.batch.latency.p99 < 100ms, clients.never.errors == 0]
+workload:
+  pgbench: {scale: 1}
+  transactions: {slow: {script: "SELECT 1;\\n\\\\sleep 200 ms\\n"}}
+  clients:
+    web: {count: 2, run: select-only, rate: 4/s, ends: 50min}
+    batch: {count: 2, run: slow, rate: 1/s, starts: 50min}
+    never: {count: 1, run: slow, rate: {steps: {0s: 0}}}
+`,
+    [],
+  );
+  const ladder = await ladderAtPeak(run, simulator);
+  expect(ladder.today.slo).toMatchObject([{ holds: false, left: expect.any(Number) }]);
+  expect(ladder).toMatchObject({ first: null, unchecked: ['clients.never.errors == 0'] });
+}, 120_000);
+
 it('keeps commits synchronous on the workers', async () => {
   const standby = ['servers.pg2={standby_of: main}', 'postgresql.synchronous_standby_names=pg2'];
   const { run, simulator } = await load(SCENARIO, [...standby, 'workload.clients.app.run=write']);

@@ -2,7 +2,6 @@
 import { toSeconds } from '../../kernel/time.ts';
 import type { Run } from '../../scenario/variants.ts';
 import {
-  CONFIRMATION_WORK,
   confirmationChanges,
   coverageOf,
   marginOf,
@@ -32,14 +31,16 @@ export interface Confirmed {
 /** A peak in the steady state, or the whole scenario from its own start. */
 type Subject = PeakSearch | 'whole';
 
-/** Work is in estimated CPU seconds. The whole scenario is run if it takes no more than this. */
-const WHOLE_WORK = 15;
+/** The work of a run in the steady state, in the units of `RunResult.work`. */
+const STEADY_WORK = 2;
+/** The whole scenario is run if it takes no more work than this. */
+const WHOLE_WORK = 6;
 /** With `full`, a run in the steady state may take this many times its usual work. */
 const FULL_FACTOR = 10;
 /** The widest bracket that is accepted, by the work that confirmation has taken so far. */
 const BRACKETS = [
-  { spent: 40, width: 0.3 },
-  { spent: 8, width: 0.1 },
+  { spent: 12, width: 0.3 },
+  { spent: 2, width: 0.1 },
 ];
 /** A load that the whole scenario will not test stays this far below that of the windows. */
 const CAUTION = 0.95;
@@ -163,7 +164,7 @@ export class Confirmer {
   }
 
   private canRepeat({ trial }: Judged): boolean {
-    return this.isFull || (trial.result.work ?? 0) <= CONFIRMATION_WORK;
+    return this.isFull || (trial.result.work ?? 0) <= STEADY_WORK;
   }
 
   /** Predicts the work of the whole scenario, charging each phase like the most similar peak. */
@@ -216,7 +217,7 @@ export class Confirmer {
     const { frozen } = subject;
     const steady = confirmationChanges(frozen, subject.nearest(factor).trial, {
       tps: subject.tpsAt(factor),
-      work: this.isFull ? FULL_FACTOR * CONFIRMATION_WORK : CONFIRMATION_WORK,
+      work: this.isFull ? FULL_FACTOR * STEADY_WORK : STEADY_WORK,
       transactions: transactions && 2 * transactions,
     });
     const changes = { ...steady, ...scaleLoad(frozen, factor), ...writtenCredits(run) };

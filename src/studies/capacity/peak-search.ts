@@ -28,7 +28,7 @@ const PILOT_TRANSACTIONS = 1000;
 /** The length of the first window, which measures the demands, and the least length of any. */
 const FEWEST_TRANSACTIONS = 2500;
 /** The estimated CPU seconds that a window may take. */
-const WINDOW_WORK = 1;
+const WINDOW_WORK = 0.4;
 /** Today's load is far from the capacity if it passes with every resource less busy than this. */
 const FAR_UTILIZATION = 0.5;
 

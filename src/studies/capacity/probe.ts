@@ -2,15 +2,14 @@
 import { SECOND, toSeconds } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
-import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
 import { loadAt } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
-import { marginOf } from '../confirmation.ts';
+import { decidingResult } from '../confirmation.ts';
 import { overloadOf } from '../overload.ts';
 import type { SimulationRequest } from '../simulator.ts';
 import { bottleneck, utilizations } from '../utilization.ts';
-import { idleGroupOf, scopeOf } from '../window.ts';
+import { idleGroupOf, isBudgetOrFloor, scopeOf } from '../window.ts';
 import type { CheckAtCapacity, Probe } from './result.ts';
 
 /** A part of a search. It yields each batch of simulations that it needs, and gets the results. */
@@ -43,6 +42,7 @@ export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
   const overload = isFullRun ? null : overloadOf(run, result);
   const failed = checksOf(trial).flatMap(({ result: outcome }, i) => {
     if (outcome === null || outcome.holds) return [];
+    // A budget or floor limits only loads above today's, and only if it passes today.
     const isLimit = factor > 1 && today.result.slo![i]!.holds;
     return isLimit || !isBudgetOrFloor(scenario.slo[i]!) ? [outcome] : [];
   });
@@ -74,17 +74,17 @@ export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
 
 /** Returns each `slo` check with its worst result in the trials that can judge it. */
 export function checksIn(trials: readonly Trial[]): CheckAtCapacity[] {
-  const all = trials.map((trial) => ({ trial, checks: checksOf(trial) }));
+  const all = trials.map(checksOf);
+  const whole = all[trials.findIndex(isWhole)];
   return trials[0]!.run.scenario.slo.map((check, i) => {
-    const own = all.map(({ trial, checks }) => ({ trial, check: checks[i]! }));
-    const margin = ({ check: { result } }: (typeof own)[number]) =>
-      marginOf(result!) ?? (result!.holds ? 0 : -1);
-    const judged = own.filter((each) => each.check.result).sort((a, b) => margin(a) - margin(b));
-    // A quiet peak misses a floor on throughput that the scenario meets.
-    const chosen = isBudgetOrFloor(check)
-      ? (judged.find(({ trial }) => isWhole(trial)) ?? judged.at(-1))
-      : judged[0];
-    return (chosen ?? own.find((each) => each.check.needs !== 'work') ?? own[0]!).check;
+    if (whole?.[i]?.result && isBudgetOrFloor(check)) return whole[i]!;
+    const own = all.map((checks) => checks[i]!);
+    const result = decidingResult(
+      check,
+      own.flatMap((each) => each.result ?? []),
+    );
+    if (result !== null) return { text: check.text, result, needs: null };
+    return own.find(({ needs }) => needs !== 'work') ?? own[0]!;
   });
 }
 
@@ -127,15 +127,4 @@ function loadOfSessions(group: ClientGroup, { metrics }: RunResult): number {
 
 function hasNoSamples({ left, right }: ComparisonResult): boolean {
   return left === null || right === null;
-}
-
-/**
- * Whether a check is on cost or throughput, or asks for at least some total. Less load does not
- * repair such a check, so it limits only loads above today's, and only if it passes today.
- */
-function isBudgetOrFloor(check: Comparison): boolean {
-  const { left, operator, right } = check;
-  const bound = operator.startsWith('>') ? right : operator.startsWith('<') ? left : null;
-  if (bound?.kind === 'number' && scopeOf(check) === 'duration') return true;
-  return metricsOf(check).some(({ name }) => /^cost\.|(^|\.)throughput\.\w+$/.test(name));
 }

@@ -4,7 +4,7 @@
  */
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Slice } from './load-levels.ts';
+import type { Phase } from '../load-profile.ts';
 import type { Window } from './windows.ts';
 
 export interface Exhaustion {
@@ -12,7 +12,7 @@ export interface Exhaustion {
   /** The first time at which the credits are used up. */
   readonly at: Nanoseconds;
   /** The slices in which the disk needs more than its baseline and has no credits. */
-  readonly slices: ReadonlySet<Slice>;
+  readonly slices: ReadonlySet<Phase>;
 }
 
 /** Returns an entry for each disk limit whose credits run out, in order of time. */
@@ -28,7 +28,7 @@ export function exhaustions(scenario: Scenario, windows: readonly Window[]): Exh
       if (!name.endsWith('credits')) continue;
       let balance = capacity * burstBalance;
       let at: Nanoseconds | null = null;
-      const slices = new Set<Slice>();
+      const slices = new Set<Phase>();
       for (const { slice, window } of timeline) {
         const length = slice.to - slice.from;
         const spent = ((window.diskRates.get(server)![index] ?? 0) - perSecond) * toSeconds(length);

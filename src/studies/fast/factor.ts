@@ -2,7 +2,7 @@
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { NotScalable } from './obstacles.ts';
-import { LARGEST_KEPT } from './scaled-data.ts';
+import { LARGEST_KEPT } from './scaled-keys.ts';
 
 /** The twin runs at least this many transactions, which keeps random errors of totals below 1%. */
 const FEWEST_TRANSACTIONS = 40_000;

@@ -5,7 +5,8 @@
 
 import { read } from '../../measure/reading.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { lengthOf, type Slice } from './load-levels.ts';
+import type { Phase } from '../load-profile.ts';
+import { lengthOf } from './load-levels.ts';
 import type { TwinRun } from './twin.ts';
 import { runWindow, type Window, type WindowOptions } from './windows.ts';
 
@@ -26,7 +27,7 @@ export function withFirstCycle(
     const early = window.level.slices.filter(({ at }) => at < firstCheckpoint);
     if (early.length === 0 || window.withoutCredits) return [window];
     const late = window.level.slices.filter(({ at }) => at >= firstCheckpoint);
-    const part = (source: Window, slices: readonly Slice[]): Window => ({
+    const part = (source: Window, slices: readonly Phase[]): Window => ({
       ...source,
       level: { ...window.level, slices },
       standsFor: (window.standsFor * lengthOf(slices)) / lengthOf(window.level.slices),

@@ -8,17 +8,11 @@ import type { ParameterDraw } from '../../sql/compile/parameters.ts';
 import { nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
 import type { PlanAnswer } from '../../sql/compile/request.ts';
 import type { TableFacts } from '../../sql/compile/tables/facts.ts';
+import { LARGEST_KEPT, scaledKeys, shrink } from './scaled-keys.ts';
 import { mapValues } from './scenario-copies.ts';
-
-/** Counts up to this are kept: lookup tables, status columns, percentages. */
-export const LARGEST_KEPT = 1000;
 
 /** The storage parameters that count rows or transaction IDs. */
 const COUNTING_OPTION = /^autovacuum_.*(threshold|_age)$/;
-
-function shrink(count: number, factor: number): number {
-  return count > LARGEST_KEPT ? Math.max(1, Math.round(count / factor)) : count;
-}
 
 export function scaledData(workload: Workload, factor: number): Workload {
   const { pgbench, plans, transactions } = workload;
@@ -112,29 +106,9 @@ function scaledDraw(draw: ParameterDraw, factor: number): ParameterDraw {
   };
 }
 
-/**
- * Shrinks the large constants in each `\set` that draws a random number. Ranges in terms of
- * `:scale` shrink by themselves, and draws for `\if` and `\sleep` are not keys.
- */
 function scaledScript(spec: TransactionSpec, workload: Workload, factor: number): TransactionSpec {
   if (spec.kind !== 'script') return spec;
-  const constants = new Map<string, unknown>(Object.entries(workload.variables));
-  for (const [, name, value] of spec.script.matchAll(/^\s*\\set\s+(\w+)\s+(\d+)\s*$/gim)) {
-    constants.set(name!, Number(value));
-  }
-  const controls = (spec.script.match(/^\s*\\(if|elif|sleep)\b.*$/gim) ?? []).join('\n');
-  const scaledWord = (word: string) => {
-    const value = word.startsWith(':') ? constants.get(word.slice(1)) : Number(word);
-    return typeof value === 'number' && value > LARGEST_KEPT ? String(shrink(value, factor)) : word;
-  };
-  const script = spec.script.replace(
-    /^(\s*\\set\s+(\w+)\s)(.*\b(?:random\w*|permute)\s*\(.*)$/gim,
-    (line, head: string, name: string, expression: string) =>
-      /:scale\b/.test(expression) || new RegExp(`:${name}\\b`).test(controls)
-        ? line
-        : head + expression.replace(/:\w+|(?<![\w.])\d+(?![\w.])/g, scaledWord),
-  );
-  return { ...spec, script };
+  return { ...spec, script: scaledKeys(spec.script, workload.variables, factor) };
 }
 
 function mapRecord<Value>(

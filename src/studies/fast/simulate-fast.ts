@@ -17,13 +17,15 @@ import { claimsOf, judge, type Refused, undecided, verdictOf } from '../../run/v
 import { type Comparison, hasReferences, metricsOf } from '../../scenario/checks/expression.ts';
 import { resultWarning } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { nominalRate, phasesOf } from '../load-profile.ts';
+import { isIdle } from '../window.ts';
 import { combinedBill } from './bill.ts';
 import { caveats } from './caveats.ts';
 import { combinedMetrics, combinedSeries, type Parts } from './combine.ts';
 import { type Exhaustion, exhaustions } from './credits.ts';
 import { chooseFactor } from './factor.ts';
 import { withFirstCycle } from './first-cycle.ts';
-import { loadLevels, slicesOf, totalRate } from './load-levels.ts';
+import { loadLevels } from './load-levels.ts';
 import { checkScenario, checkWindow, NotScalable } from './obstacles.ts';
 import { checkSameWork } from './same-work.ts';
 import { mapValues } from './scenario-copies.ts';
@@ -77,8 +79,8 @@ function estimate(run: Run, options: FastOptions): RunResult | Refused {
   const { seed = scenario.seed, windowTransactions = WINDOW_TRANSACTIONS } = options;
   const { onProgress = () => {} } = options;
   checkScenario(scenario);
-  const transactions = slicesOf({ ...scenario, warmup: 0 }).reduce(
-    (sum, { from, to, at }) => sum + toSeconds(to - from) * totalRate(scenario, at),
+  const transactions = phasesOf({ ...scenario, warmup: 0 }).reduce(
+    (sum, phase) => sum + toSeconds(phase.to - phase.from) * nominalRate(scenario, phase),
     0,
   );
   if (transactions < WORTH_ESTIMATING && options.factor === undefined) {
@@ -146,8 +148,13 @@ function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunRe
   const origins = Object.fromEntries(mapValues(figures, ({ origin }) => origin));
   const invariants = invariantsOf(windows);
   const { confidence } = windows[0]!.result;
+  const idle = [...scenario.workload.clients.keys()].filter((group) =>
+    windows.every(({ result }) => isIdle(group, result)),
+  );
   const checks = checked(run, metrics, invariants, (name) => {
-    return (origins[name] ?? (scalingOf(name) ? 'windows' : 'unavailable')) !== 'unavailable';
+    const origin = origins[name] ?? (scalingOf(name) ? 'windows' : 'unavailable');
+    const isOfIdle = idle.some((group) => name.startsWith(`clients.${group}.`));
+    return origin !== 'unavailable' && !(origin === 'windows' && isOfIdle);
   });
   return {
     variant: run.variant,

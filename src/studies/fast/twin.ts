@@ -10,8 +10,8 @@ import type { Scenario } from '../../scenario/model.ts';
 import { scheduleOf } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
-import { type Curve, levelAt, meanLevel } from '../../workload/load-curve.ts';
-import { isJob, jobTimes } from './load-levels.ts';
+import { type Curve, meanLevel } from '../../workload/load-curve.ts';
+import { isJob, jobTimes } from '../load-profile.ts';
 import { NotScalable, pathOfGroup } from './obstacles.ts';
 import { probe } from './probe.ts';
 import { keptTables, scaledData } from './scaled-data.ts';
@@ -91,7 +91,7 @@ function ratePerLevel(group: ClientGroup, windows: readonly Window[]): number {
   let [transactions, sessions] = [0, 0];
   for (const { level, result, standsFor } of windows) {
     transactions += standsFor * read(result.metrics).amount(`clients.${group.name}.throughput.tps`);
-    sessions += standsFor * Math.round(levelAt(scheduleOf(group), level.at));
+    sessions += standsFor * Math.round(level.levels.get(group.name)!);
   }
   return sessions > 0 ? transactions / sessions : 0;
 }

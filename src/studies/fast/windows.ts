@@ -5,11 +5,10 @@ import type { Charge } from '../../measure/charges.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { World } from '../../run/build/world.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import { scheduleOf } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
-import { levelAt } from '../../workload/load-curve.ts';
-import { isJob, type LoadLevel, lengthOf, totalRate } from './load-levels.ts';
+import { nominalRate } from '../load-profile.ts';
+import { type LoadLevel, lengthOf } from './load-levels.ts';
 import { mapValues, simulatePart, unscheduled, withFrozenTables } from './scenario-copies.ts';
 
 /** The time in which clients connect and queues fill, before a window measures. */
@@ -46,7 +45,7 @@ export interface WindowOptions {
 
 export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): Window {
   const { seed, transactions, drained = new Set(), withoutCheckpoint = false } = options;
-  const wanted = Math.ceil(transactions / totalRate(run.scenario, level.at));
+  const wanted = Math.ceil(transactions / nominalRate(run.scenario, level));
   const seconds = Math.min(LONGEST_SECONDS, Math.max(SHORTEST_SECONDS, wanted));
   let world!: World;
   let before: Map<string, DiskUsage> | undefined;
@@ -107,12 +106,16 @@ function frozen(
 }
 
 /** A group that does not work at the level's time starts after the window, to keep its metrics. */
-function frozenGroup(group: ClientGroup, { at, job }: LoadLevel, end: Nanoseconds): ClientGroup {
+function frozenGroup(
+  group: ClientGroup,
+  { levels, job }: LoadLevel,
+  end: Nanoseconds,
+): ClientGroup {
   const plain = unscheduled(group);
   if (group.name === job?.name) {
     return { ...plain, every: null, job: { times: [SETTLE + 1], cycle: null, lasts: null } };
   }
-  const level = isJob(group) ? 0 : levelAt(scheduleOf(group), at);
+  const level = levels.get(group.name)!;
   if (group.rate !== null && level > 0) return { ...plain, rate: level };
   const count = Math.round(level);
   return count > 0 ? { ...plain, count } : { ...plain, starts: 2 * end };

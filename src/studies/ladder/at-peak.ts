@@ -1,12 +1,11 @@
-/** Walks the ladder on a short window at a scenario's peak load, without its faults. */
+/** Walks the ladder on short windows at every peak of a scenario, without its faults. */
 import { parseComparison } from '../../scenario/checks/expression.ts';
-import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { freezeLoad } from '../load.ts';
-import type { Changes, Derived, Simulator } from '../simulator.ts';
-import { changesTo, copyOf, entriesAt, mapAt, remove, type Values } from '../size/values.ts';
-import { scopeOf, windowChanges } from '../window.ts';
+import { freezePhase, peaksOf } from '../load-profile.ts';
+import type { Changes, Simulator } from '../simulator.ts';
+import { steadyChanges } from '../steady-state.ts';
+import { scopeOf, windowChanges, withoutFaults } from '../window.ts';
 import { type Ladder, walkLadder } from './ladder.ts';
 
 export interface LadderOptions {
@@ -14,7 +13,7 @@ export interface LadderOptions {
   readonly seed?: number | undefined;
   /** The checks to meet; default the scenario's `slo`. */
   readonly requirements?: readonly string[] | undefined;
-  /** The expected throughput, which sets the window's length for closed-loop clients. */
+  /** The expected throughput at the busiest peak, which sets the length of its window. */
   readonly tps?: number | undefined;
 }
 
@@ -29,27 +28,35 @@ export async function ladderAtPeak(
 ): Promise<Ladder> {
   const { seed = run.scenario.seed, tps } = options;
   const requirements = options.requirements ?? run.scenario.slo.map(({ text }) => text);
+  const derive = async (from: Run, changes: Changes) => {
+    if (Object.keys(changes).length === 0) return from;
+    const derived = await simulator.derive(from, changes);
+    if (derived.ok) return derived.run;
+    throw new Error(`cannot shorten the run: ${problemText(derived.problems[0]!)}`);
+  };
+  const windowsOf = async (configuration: Run) => {
+    const windows: Run[] = [];
+    for (const [i, peak] of peaksOf(configuration.scenario).entries()) {
+      const frozen = await derive(configuration, freezePhase(configuration, peak));
+      const length = { transactions: TRANSACTIONS, tps: i === 0 ? tps : undefined };
+      windows.push(await derive(frozen, windowChanges(frozen, length)));
+    }
+    return windows;
+  };
   const slo = requirements.filter(fitsWindow);
-  const frozen = loadVaries(run.scenario) ? freezeLoad(run, peakLoad(run.scenario).at) : {};
-  const atPeak = validRun(await simulator.derive(run, { ...frozen, ...steadyStart(run) }));
-  const window = windowChanges(atPeak, { transactions: TRANSACTIONS, tps });
-  const judged = validRun(await simulator.derive(atPeak, { ...window, slo }));
-  const ladder = await walkLadder(judged, simulator, seed);
-  return { ...ladder, unchecked: requirements.filter((text) => !slo.includes(text)) };
+  const today = await derive(run, { ...lastingStart(run), ...withoutFaults(run), slo });
+  const ladder = await walkLadder(today, simulator, seed, windowsOf);
+  const unfit = requirements.filter((text) => !slo.includes(text));
+  return { ...ladder, unchecked: [...unfit, ...ladder.unchecked] };
 }
 
-/** A short run would otherwise live on burst credits, or measure the filling of cold caches. */
-function steadyStart(run: Run): Changes {
-  const values = copyOf(run);
-  for (const owner of [values, ...entriesAt(values, 'servers').map(([, server]) => server)])
-    remove((owner['start'] ?? {}) as Values, 'burst_credits', 'buffers', 'os_cache');
-  mapAt(values, 'start')['burst_credits'] = 'empty';
-  return changesTo(run, values);
-}
-
-function validRun(derived: Derived): Run {
-  if (derived.ok) return derived.run;
-  throw new Error(`cannot shorten the run: ${problemText(derived.problems[0]!)}`);
+/**
+ * The steady state's caches and credits. Its dirty pages need pilot runs that cost several windows,
+ * so write-back is estimated instead, unless the scenario asks for them.
+ */
+function lastingStart(run: Run): Changes {
+  const isSteady = [...run.scenario.servers.values()].some(({ start }) => start.isSteady);
+  return { ...steadyChanges(run), 'start.steady': isSteady };
 }
 
 function fitsWindow(text: string): boolean {

@@ -38,7 +38,7 @@ export interface Ladder {
   readonly first: StepName | 'today' | null;
   /** All changes from today's scenario to the one that suffices; null if there is none. */
   readonly changes: Changes | null;
-  /** The requirements that were left out because they need faults or the whole duration. */
+  /** The requirements that need faults, the whole duration, or a group that did no work. */
   readonly unchecked: readonly string[];
 }
 
@@ -61,12 +61,29 @@ interface Trial extends Configuration {
   readonly outcome: StepOutcome;
 }
 
+/** Returns the runs that judge a configuration. It suffices only if it does in all of them. */
+export type WindowsOf = (configuration: Run) => Promise<readonly Run[]>;
+
+type Judge = (configuration: Run, today: StepOutcome | null) => Promise<StepOutcome>;
+
 /** Simulates `run` and its successors with one seed, so that they share their random numbers. */
-export async function walkLadder(run: Run, simulator: Simulator, seed: number): Promise<Ladder> {
-  const [result] = await simulator.simulate([{ run, seed }]);
-  const outcome = outcomeOf(run, result!, null);
+export async function walkLadder(
+  run: Run,
+  simulator: Simulator,
+  seed: number,
+  windowsOf: WindowsOf = async (each) => [each],
+): Promise<Ladder> {
+  const judge: Judge = async (configuration, today) => {
+    const windows = await windowsOf(configuration);
+    const results = await simulator.simulate(windows.map((each) => ({ run: each, seed })));
+    return outcomeOf(
+      windows.map((each, i) => ({ run: each, result: results[i]! })),
+      today,
+    );
+  };
+  const outcome = await judge(run, null);
   const today = { choices: [], run, changes: {}, proposal: null, outcome };
-  const walk = new Walk(today, simulator, seed);
+  const walk = new Walk(today, simulator, judge);
   const rungs: Rung[] = [];
   let first: Ladder['first'] = outcome.suffices ? 'today' : null;
   let kept: Trial = today;
@@ -87,7 +104,10 @@ export async function walkLadder(run: Run, simulator: Simulator, seed: number): 
     if (trial.outcome.suffices) first = step.name;
   }
   const changes = first === null ? null : kept.changes;
-  return { today: outcome, rungs, first, changes, unchecked: [] };
+  const unchecked = run.scenario.slo
+    .map(({ text }) => text)
+    .filter((text) => !outcome.slo.some((judged) => judged.text === text));
+  return { today: outcome, rungs, first, changes, unchecked };
 }
 
 function rungOf(
@@ -103,12 +123,12 @@ function rungOf(
 class Walk {
   private readonly today: Trial;
   private readonly simulator: Simulator;
-  private readonly seed: number;
+  private readonly judge: Judge;
 
-  constructor(today: Trial, simulator: Simulator, seed: number) {
+  constructor(today: Trial, simulator: Simulator, judge: Judge) {
     this.today = today;
     this.simulator = simulator;
-    this.seed = seed;
+    this.judge = judge;
   }
 
   /** Tries a step on top of the steps kept so far. A string says why it does not apply. */
@@ -174,8 +194,7 @@ class Walk {
   }
 
   private async simulate({ choices, run, changes, proposal }: Configuration): Promise<Trial> {
-    const [result] = await this.simulator.simulate([{ run, seed: this.seed }]);
-    const outcome = outcomeOf(run, result!, this.today.outcome);
+    const outcome = await this.judge(run, this.today.outcome);
     return { choices, run, changes, proposal, outcome };
   }
 }

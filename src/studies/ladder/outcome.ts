@@ -1,11 +1,13 @@
 /** Judges the result of one configuration on the ladder. */
 
-import { read } from '../../measure/reading.ts';
+import { type Reading, read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { decidingResult, type Sample } from '../confirmation.ts';
 import { rejectionsIn } from '../size/rejections.ts';
 import { unsustained } from '../size/sustained.ts';
 import { bottleneck, type Resource } from '../utilization.ts';
+import { idleGroupOf } from '../window.ts';
 
 export interface StepOutcome {
   /** Whether every `slo` check holds and there is no `objection`. */
@@ -34,26 +36,50 @@ const REJECTION_TOLERANCE = 0.01;
 /** The factor by which a check without a finite ratio counts as missed. */
 const UNMEASURED_MISS = 1e6;
 
-/** Summarizes a result. `today` is null for the unchanged scenario. */
-export function outcomeOf(run: Run, result: RunResult, today: StepOutcome | null): StepOutcome {
-  const { metrics, slo = [] } = result;
-  const all = read(metrics);
-  const errors = all.amount('errors');
-  const errorShare = errors / Math.max(1, errors + all.amount('latency.count'));
+/**
+ * Summarizes the windows of a configuration, the busiest peak first. Each check has its worst
+ * result, and is left out if it names a group that did no work. `today` is null for the unchanged
+ * scenario.
+ */
+export function outcomeOf(windows: readonly Sample[], today: StepOutcome | null): StepOutcome {
+  const slo = windows[0]!.run.scenario.slo.flatMap((check, i) => {
+    const results = windows.flatMap(({ run, result }) =>
+      idleGroupOf(check, run, result) === null ? result.slo![i]! : [],
+    );
+    return decidingResult(check, results) ?? [];
+  });
+  const highest = (value: (all: Reading) => number | null) => {
+    const values = windows.flatMap(({ result }) => value(read(result.metrics)) ?? []);
+    return values.length > 0 ? Math.max(...values) : null;
+  };
+  const errorShare = highest(errorShareOf)!;
   const hasNewErrors = today !== null && errorShare > today.errorShare + ERROR_TOLERANCE;
-  const objection = hasNewErrors ? 'more transactions fail than today' : objectionTo(run, result);
+  const objections = windows.map(({ run, result }) => objectionTo(run, result));
+  const objection = hasNewErrors
+    ? 'more transactions fail than today'
+    : (objections.find(Boolean) ?? null);
+  const worst = windows.find(
+    ({ result }, i) =>
+      objections[i] || slo.some((each) => !each.holds && result.slo!.includes(each)),
+  );
+  const { run, result } = worst ?? windows[0]!;
   return {
     suffices: objection === null && slo.every(({ holds }) => holds),
     slo,
     objection,
     bottleneck: bottleneck(run, result),
-    throughput: all.amount('throughput.tps'),
+    throughput: highest((all) => all.amount('throughput.tps'))!,
     errorShare,
-    monthlyCost: all.value('cost.monthly'),
+    monthlyCost: highest((all) => all.value('cost.monthly')),
     servers: run.scenario.servers.size,
-    staleShare: all.value('reads.stale_fraction'),
-    cacheHitRatio: all.value('cache.hit_ratio'),
+    staleShare: highest((all) => all.value('reads.stale_fraction')),
+    cacheHitRatio: highest((all) => all.value('cache.hit_ratio')),
   };
+}
+
+function errorShareOf(all: Reading): number {
+  const errors = all.amount('errors');
+  return errors / Math.max(1, errors + all.amount('latency.count'));
 }
 
 function objectionTo(run: Run, result: RunResult): string | null {

@@ -1,0 +1,74 @@
+/** Shrinks the ranges from which a script draws keys, and leaves amounts and lengths alone. */
+
+/** Counts up to this are kept: lookup tables, status columns, percentages. */
+export const LARGEST_KEPT = 1000;
+
+const SET_COMMAND = /^(\s*\\set\s+(\w+)\s)(.*)$/gim;
+const DRAW = /\b(?:random\w*|permute)\s*\(/i;
+/** The start of a draw whose bounds are a number or a variable each. */
+const RANGE = /\b(random\w*\s*\(\s*)(:?\w+)(?=\s*,\s*(:?\w+)\s*[,)])/gi;
+const ROW_LIMIT = /\b(?:limit|offset|fetch\s+(?:first|next))\s+\(?:\w+/gi;
+/** A call whose arguments are lengths, counts or times. */
+const SIZE_CALL = /\b(?:repeat|[lr]pad|generate_series|gen_random_bytes|pg_sleep)\s*\([^()]*\)/gi;
+const ASSIGNMENTS = /\bset\b[\s\S]*?(?=\b(?:where|from|returning)\b|;|$)/gi;
+/** An assignment of a variable as it is, which may set a foreign key. */
+const PLAIN_ASSIGNMENT = /=\s*:\w+(?:::\w+)?\s*(?=,|$)/g;
+
+/** Returns the size in the twin of a count of rows or distinct values. */
+export function shrink(count: number, factor: number): number {
+  return count > LARGEST_KEPT ? Math.max(1, Math.round(count / factor)) : count;
+}
+
+/**
+ * Shrinks the large constants in each `\set` that draws a key. Ranges in terms of `:scale` shrink
+ * by themselves. `variables` are those that the workload defines.
+ */
+export function scaledKeys(
+  script: string,
+  variables: Readonly<Record<string, unknown>>,
+  factor: number,
+): string {
+  const constants = new Map<string, unknown>(Object.entries(variables));
+  for (const [, , name, value] of script.matchAll(SET_COMMAND))
+    if (/^\s*\d+\s*$/.test(value!)) constants.set(name!, Number(value));
+  const numberOf = (word: string) => {
+    const value = word.startsWith(':') ? constants.get(word.slice(1)) : Number(word);
+    return typeof value === 'number' ? value : Number.NaN;
+  };
+  const scaledWord = (word: string) =>
+    numberOf(word) > LARGEST_KEPT ? String(shrink(numberOf(word), factor)) : word;
+  // A small lower bound follows a large upper one, or it could end up above it.
+  const withLowBound = (whole: string, call: string, low: string, high: string) =>
+    numberOf(high) > LARGEST_KEPT && numberOf(low) > 1 && numberOf(low) <= LARGEST_KEPT
+      ? call + Math.max(1, Math.round(numberOf(low) / factor))
+      : whole;
+  const keys = keyVariables(script);
+  return script.replace(SET_COMMAND, (line, head: string, name: string, expression: string) =>
+    keys.has(name) && DRAW.test(expression) && !/:scale\b/.test(expression)
+      ? head +
+        expression.replace(RANGE, withLowBound).replace(/:\w+|(?<![\w.])\d+(?![\w.])/g, scaledWord)
+      : line,
+  );
+}
+
+/**
+ * Returns the variables that can identify rows, directly or through another variable. Those in
+ * `\if` and `\sleep`, row limits, lengths and the arithmetic of an UPDATE's SET cannot.
+ */
+function keyVariables(script: string): Set<string> {
+  const sql = script
+    .replace(/^\s*\\.*$|--.*$/gm, '')
+    .replace(ROW_LIMIT, '')
+    .replace(SIZE_CALL, '')
+    .replace(ASSIGNMENTS, (clause) => (clause.match(PLAIN_ASSIGNMENT) ?? []).join(' '));
+  const keys = new Set(variablesIn(sql));
+  for (const [, , name, expression] of [...script.matchAll(SET_COMMAND)].reverse())
+    if (keys.has(name!)) for (const each of variablesIn(expression!)) keys.add(each);
+  const controls = script.match(/^\s*\\(if|elif|sleep)\b.*$/gim) ?? [];
+  for (const name of controls.flatMap(variablesIn)) keys.delete(name);
+  return keys;
+}
+
+function variablesIn(text: string): string[] {
+  return [...text.matchAll(/(?<!:):['"]?(\w+)/g)].map(([, name]) => name!);
+}
