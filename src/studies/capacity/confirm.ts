@@ -13,7 +13,7 @@ import { nominalRate, phasesOf } from '../load-profile.ts';
 import type { Changes, Derived } from '../simulator.ts';
 import { scopeOf, withoutFaults } from '../window.ts';
 import { bracketOf, LEAST_FACTOR, servedFactor } from './next-loads.ts';
-import type { PeakSearch, SearchContext } from './peak-search.ts';
+import { type PeakSearch, RESOLUTION, type SearchContext } from './peak-search.ts';
 import { type Judged, judgeTrial, limitingResults, type Rounds } from './probe.ts';
 
 export interface Confirmed {
@@ -37,7 +37,7 @@ const STEADY_WORK = 2;
 const WHOLE_WORK = 6;
 /** With `full`, a run in the steady state may take this many times its usual work. */
 const FULL_FACTOR = 10;
-/** The widest bracket that is accepted, by the work that confirmation has taken so far. */
+/** The default resolution, by the work that confirmation has taken so far. */
 const BRACKETS = [
   { spent: 12, width: 0.3 },
   { spent: 2, width: 0.1 },
@@ -140,7 +140,7 @@ export class Confirmer {
   private between(low: number, high: number): number | null {
     const spent = this.done.reduce((sum, { probe }) => sum + (probe.trial.result.work ?? 0), 0);
     const wide = this.isFull ? undefined : BRACKETS.find((each) => spent > each.spent);
-    if (high / low <= 1 + Math.max(this.context.resolution, wide?.width ?? 0)) return null;
+    if (high / low <= 1 + (this.context.resolution ?? wide?.width ?? RESOLUTION)) return null;
     const factor = this.first.rounded(Math.sqrt(low * high));
     return factor > low && factor < high ? factor : null;
   }

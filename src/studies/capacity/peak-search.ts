@@ -17,11 +17,15 @@ import { isPaced, type Judged, judgeTrial, type Rounds } from './probe.ts';
 /** The parts of a search that all of its peaks share. */
 export interface SearchContext extends SimulationRequest {
   readonly simulator: Simulator;
-  readonly resolution: number;
+  /** The widest bracket, as a fraction; undefined to choose it by the cost of the runs. */
+  readonly resolution: number | undefined;
   /** The transactions to measure at each load; undefined to choose them by their cost. */
   readonly transactions: number | undefined;
 }
 
+export const RESOLUTION = 0.02;
+/** Windows that are shortened for their cost are too noisy for a finer resolution than this. */
+const COARSE_RESOLUTION = 0.05;
 const MOST_ROUNDS = 30;
 /** The length of the run that measures a closed loop's throughput to size the first window. */
 const PILOT_TRANSACTIONS = 1000;
@@ -96,7 +100,7 @@ export class PeakSearch {
     for (let round = 0; round < MOST_ROUNDS; round++) {
       const { windows } = this;
       const isFlat = this.isClosed && isPlateau(windows);
-      const factors = isFlat ? [] : this.untried(nextFactors(windows, this.context.resolution));
+      const factors = isFlat ? [] : this.untried(nextFactors(windows, this.resolution));
       const added =
         factors.length > 0
           ? yield* this.probe(factors, this.transactions)
@@ -159,6 +163,12 @@ export class PeakSearch {
     const affordable = today ? WINDOW_WORK / workPerTransaction(today.trial.result) : 0;
     const chosen = Math.max(FEWEST_TRANSACTIONS, Math.min(WINDOW_TRANSACTIONS, affordable));
     return this.context.transactions ?? chosen;
+  }
+
+  private get resolution(): number {
+    const { resolution, transactions } = this.context;
+    const isShortened = transactions === undefined && this.transactions < WINDOW_TRANSACTIONS;
+    return resolution ?? (isShortened ? COARSE_RESOLUTION : RESOLUTION);
   }
 
   /** The length of the windows that only fill gaps in the latency curve. */

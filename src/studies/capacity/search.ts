@@ -9,7 +9,10 @@ import type { Judged, Rounds } from './probe.ts';
 export interface CapacityOptions {
   /** The transactions to measure at each load; default 20,000, or fewer if they are costly. */
   readonly transactions?: number | undefined;
-  /** The search ends when a load fails within this fraction of one that passes; default 0.02. */
+  /**
+   * The search ends when a load fails within this fraction of one that passes; default 0.02, or
+   * more if the runs are costly.
+   */
   readonly resolution?: number | undefined;
   /** Also confirms the capacity in the whole scenario with its faults, whatever that costs. */
   readonly full?: boolean | undefined;
@@ -27,8 +30,6 @@ export interface Explored {
   readonly confirmed: Confirmed | null;
 }
 
-const RESOLUTION = 0.02;
-
 /** Returns the probes, or the reasons why the scenario's own load cannot run in a window. */
 export async function* searchVariant(
   simulator: Simulator,
@@ -36,7 +37,7 @@ export async function* searchVariant(
   options: CapacityOptions,
 ): Rounds<Explored | { readonly problems: readonly Problem[] }> {
   const { run } = request;
-  const { transactions, resolution = RESOLUTION, full = false, confirm = true } = options;
+  const { transactions, resolution, full = false, confirm = true } = options;
   const context = { simulator, resolution, transactions, ...request };
   const peaks: PeakSearch[] = [];
   for (const peak of peaksOf(run.scenario)) {

@@ -60,7 +60,7 @@ function keyVariables(script: string): Set<string> {
     .replace(/^\s*\\.*$|--.*$/gm, '')
     .replace(ROW_LIMIT, '')
     .replace(SIZE_CALL, '')
-    .replace(ASSIGNMENTS, (clause) => (clause.match(PLAIN_ASSIGNMENT) ?? []).join(' '));
+    .replace(ASSIGNMENTS, (clause) => `${clause.match(PLAIN_ASSIGNMENT)?.join(' ') ?? ''} `);
   const keys = new Set(variablesIn(sql));
   for (const [, , name, expression] of [...script.matchAll(SET_COMMAND)].reverse())
     if (keys.has(name!)) for (const each of variablesIn(expression!)) keys.add(each);
