@@ -43,15 +43,15 @@ workload:
 test('a capacity that fails during a checkpoint is lowered until a full run passes', async () => {
   const text = `
 duration: 70s
-hardware: {db: {memory: 4GB, disk: {kind: nvme, iops: 100}}}
+hardware: {db: {memory: 4GB, disk: {kind: nvme, iops: 300}}}
 postgresql: {shared_buffers: 256MB, checkpoint_timeout: 30s}
 servers: {pg1: {}}
-slo: [latency.p99 < 40ms]
+slo: [latency.p99 < 15ms]
 workload:
   pgbench: {scale: 5, fillfactor: 90}
-  clients: {app: {count: 10, rate: 10/s, run: simple-update}}
+  clients: {app: {count: 10, rate: 20/s, run: simple-update}}
 `;
-  const options = { transactions: 300, resolution: 0.15 };
+  const options = { transactions: 300, resolution: 0.4 };
   const quick = await search(text, { ...options, confirm: false });
   expect(quick.codedWarnings.map(({ code }) => code)).toContain('unconfirmed');
   expect((await quick.fullRunAt(quick.set)).verdict).toBe('failed');
