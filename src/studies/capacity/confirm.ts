@@ -209,7 +209,7 @@ export class Confirmer {
   }
 
   private derive(subject: Subject, factor: number): Promise<Derived> {
-    const { simulator, run, transactions } = this.context;
+    const { simulator, run } = this.context;
     if (subject === 'whole') {
       const faults = this.isFull ? {} : withoutFaults(run);
       return simulator.derive(run, { ...scaleLoad(run, factor), ...faults });
@@ -218,7 +218,7 @@ export class Confirmer {
     const steady = confirmationChanges(frozen, subject.nearest(factor).trial, {
       tps: subject.tpsAt(factor),
       work: this.isFull ? FULL_FACTOR * STEADY_WORK : STEADY_WORK,
-      transactions: transactions && 2 * transactions,
+      transactions: 2 * subject.transactions,
     });
     const changes = { ...steady, ...scaleLoad(frozen, factor), ...writtenCredits(run) };
     return simulator.derive(frozen, changes);

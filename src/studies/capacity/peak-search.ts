@@ -27,12 +27,19 @@ export const RESOLUTION = 0.02;
 /** Windows that are shortened for their cost are too noisy for a finer resolution than this. */
 const COARSE_RESOLUTION = 0.05;
 const MOST_ROUNDS = 30;
-/** The length of the run that measures a closed loop's throughput to size the first window. */
+/** The length of the first runs, which measure a closed loop's throughput and the demands. */
 const PILOT_TRANSACTIONS = 1000;
-/** The length of the first window, which measures the demands, and the least length of any. */
-const FEWEST_TRANSACTIONS = 2500;
-/** The estimated CPU seconds that a window may take. */
-const WINDOW_WORK = 0.4;
+/**
+ * A window has as many transactions as `work` pays for, up to `transactions`, by the entry that
+ * gives the most. Work is in the units of `RunResult.work`.
+ */
+const LENGTHS = [
+  { transactions: WINDOW_TRANSACTIONS, work: 0.4 },
+  { transactions: 2500, work: 1.5 },
+  { transactions: 400, work: Infinity },
+];
+/** The length of the windows that only fill gaps in the latency curve. */
+const CURVE_TRANSACTIONS = 2500;
 /** Today's load is far from the capacity if it passes with every resource less busy than this. */
 const FAR_UTILIZATION = 0.5;
 
@@ -87,7 +94,7 @@ export class PeakSearch {
     if (today === undefined) return;
     const isFar = today.passes && (today.bottleneck?.utilization ?? 0) < FAR_UTILIZATION;
     const isBrief = this.context.transactions === undefined;
-    if (!isFar && isBrief && this.transactions > 2 * FEWEST_TRANSACTIONS) {
+    if (!isFar && isBrief && this.transactions > 2 * PILOT_TRANSACTIONS) {
       const { transactions } = this;
       this.windows = [];
       this.windows = yield* this.probe([1], transactions);
@@ -104,7 +111,10 @@ export class PeakSearch {
       const added =
         factors.length > 0
           ? yield* this.probe(factors, this.transactions)
-          : yield* this.probe(this.untried(curveFactors(windows)), this.curveTransactions);
+          : yield* this.probe(
+              this.untried(curveFactors(windows)),
+              Math.min(CURVE_TRANSACTIONS, this.transactions),
+            );
       if (added.length === 0) return;
       this.windows.push(...added);
       yield* this.restartIfTransient();
@@ -157,23 +167,19 @@ export class PeakSearch {
     );
   }
 
-  /** The length of a window: as many transactions as `WINDOW_WORK` pays for at today's cost. */
-  private get transactions(): number {
+  /** The length of a window, by the cost of today's transactions. */
+  get transactions(): number {
     const [today] = this.windows;
-    const affordable = today ? WINDOW_WORK / workPerTransaction(today.trial.result) : 0;
-    const chosen = Math.max(FEWEST_TRANSACTIONS, Math.min(WINDOW_TRANSACTIONS, affordable));
-    return this.context.transactions ?? chosen;
+    if (today === undefined) return this.context.transactions ?? PILOT_TRANSACTIONS;
+    const cost = workPerTransaction(today.trial.result);
+    const lengths = LENGTHS.map(({ transactions, work }) => Math.min(transactions, work / cost));
+    return this.context.transactions ?? Math.max(...lengths);
   }
 
   private get resolution(): number {
     const { resolution, transactions } = this.context;
     const isShortened = transactions === undefined && this.transactions < WINDOW_TRANSACTIONS;
     return resolution ?? (isShortened ? COARSE_RESOLUTION : RESOLUTION);
-  }
-
-  /** The length of the windows that only fill gaps in the latency curve. */
-  private get curveTransactions(): number {
-    return Math.min(FEWEST_TRANSACTIONS, this.transactions);
   }
 
   private async *pilot(): Rounds<void> {

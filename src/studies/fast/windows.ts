@@ -7,6 +7,7 @@ import type { World } from '../../run/build/world.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
+import { DAY } from '../../workload/load-curve.ts';
 import { nominalRate } from '../load-profile.ts';
 import { type LoadLevel, lengthOf } from './load-levels.ts';
 import { mapValues, simulatePart, unscheduled, withFrozenTables } from './scenario-copies.ts';
@@ -88,9 +89,7 @@ function frozen(
   isSteady: boolean,
 ): Scenario {
   const duration = SETTLE + seconds * SECOND;
-  const clients = mapValues(scenario.workload.clients, (group) =>
-    frozenGroup(group, level, duration),
-  );
+  const clients = mapValues(scenario.workload.clients, (group) => frozenGroup(group, level));
   const servers = mapValues(scenario.servers, (server) => ({
     ...server,
     start: {
@@ -105,12 +104,8 @@ function frozen(
   return { ...scenario, warmup: SETTLE, duration, servers, workload };
 }
 
-/** A group that does not work at the level's time starts after the window, to keep its metrics. */
-function frozenGroup(
-  group: ClientGroup,
-  { levels, job }: LoadLevel,
-  end: Nanoseconds,
-): ClientGroup {
+/** An idle group keeps its metrics, and starts long after the window and its pilot runs. */
+function frozenGroup(group: ClientGroup, { levels, job }: LoadLevel): ClientGroup {
   const plain = unscheduled(group);
   if (group.name === job?.name) {
     return { ...plain, every: null, job: { times: [SETTLE + 1], cycle: null, lasts: null } };
@@ -118,7 +113,7 @@ function frozenGroup(
   const level = levels.get(group.name)!;
   if (group.rate !== null && level > 0) return { ...plain, rate: level };
   const count = Math.round(level);
-  return count > 0 ? { ...plain, count } : { ...plain, starts: 2 * end };
+  return count > 0 ? { ...plain, count } : { ...plain, starts: DAY };
 }
 
 /** Takes the time that the jobs' windows stand for from the other windows, in proportion. */
