@@ -31,16 +31,16 @@ export interface Confirmed {
 /** A peak in the steady state, or the whole scenario from its own start. */
 type Subject = PeakSearch | 'whole';
 
-/** The work of a run in the steady state, in the units of `RunResult.work`. */
-const STEADY_WORK = 2;
+/** The work of a run in the steady state, in estimated CPU seconds. */
+const STEADY_WORK = 3;
 /** The whole scenario is run if it takes no more work than this. */
-const WHOLE_WORK = 6;
+const WHOLE_WORK = 10;
 /** With `full`, a run in the steady state may take this many times its usual work. */
 const FULL_FACTOR = 10;
 /** The default resolution, by the work that confirmation has taken so far. */
 const BRACKETS = [
-  { spent: 12, width: 0.3 },
-  { spent: 2, width: 0.1 },
+  { spent: 20, width: 0.3 },
+  { spent: 3, width: 0.1 },
 ];
 /** A load that the whole scenario will not test stays this far below that of the windows. */
 const CAUTION = 0.95;
@@ -138,7 +138,7 @@ export class Confirmer {
   }
 
   private between(low: number, high: number): number | null {
-    const spent = this.done.reduce((sum, { probe }) => sum + (probe.trial.result.work ?? 0), 0);
+    const spent = this.done.reduce((sum, { probe }) => sum + this.workOf(probe), 0);
     const wide = this.isFull ? undefined : BRACKETS.find((each) => spent > each.spent);
     if (high / low <= 1 + (this.context.resolution ?? wide?.width ?? RESOLUTION)) return null;
     const factor = this.first.rounded(Math.sqrt(low * high));
@@ -160,11 +160,19 @@ export class Confirmer {
   }
 
   private skipsWhole(factor: number): boolean {
-    return !this.isFull && this.wantsWhole && this.wholeWork(factor) > WHOLE_WORK;
+    return (
+      !this.isFull &&
+      this.wantsWhole &&
+      this.context.costPerWork * this.wholeWork(factor) > WHOLE_WORK
+    );
   }
 
-  private canRepeat({ trial }: Judged): boolean {
-    return this.isFull || (trial.result.work ?? 0) <= STEADY_WORK;
+  private canRepeat(probe: Judged): boolean {
+    return this.isFull || this.workOf(probe) <= STEADY_WORK;
+  }
+
+  private workOf({ trial }: Judged): number {
+    return this.context.costPerWork * (trial.result.work ?? 0);
   }
 
   /** Predicts the work of the whole scenario, charging each phase like the most similar peak. */
@@ -217,7 +225,7 @@ export class Confirmer {
     const { frozen } = subject;
     const steady = confirmationChanges(frozen, subject.nearest(factor).trial, {
       tps: subject.tpsAt(factor),
-      work: this.isFull ? FULL_FACTOR * STEADY_WORK : STEADY_WORK,
+      work: ((this.isFull ? FULL_FACTOR : 1) * STEADY_WORK) / this.context.costPerWork,
       transactions: 2 * subject.transactions,
     });
     const changes = { ...steady, ...scaleLoad(frozen, factor), ...writtenCredits(run) };

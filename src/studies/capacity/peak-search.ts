@@ -17,6 +17,8 @@ import { isPaced, type Judged, judgeTrial, type Rounds } from './probe.ts';
 /** The parts of a search that all of its peaks share. */
 export interface SearchContext extends SimulationRequest {
   readonly simulator: Simulator;
+  /** The CPU seconds that this scenario takes for each unit of `RunResult.work`. */
+  readonly costPerWork: number;
   /** The widest bracket, as a fraction; undefined to choose it by the cost of the runs. */
   readonly resolution: number | undefined;
   /** The transactions to measure at each load; undefined to choose them by their cost. */
@@ -31,7 +33,7 @@ const MOST_ROUNDS = 30;
 const PILOT_TRANSACTIONS = 1000;
 /**
  * A window has as many transactions as `work` pays for, up to `transactions`, by the entry that
- * gives the most. Work is in the units of `RunResult.work`.
+ * gives the most. Work is in estimated CPU seconds.
  */
 const LENGTHS = [
   { transactions: WINDOW_TRANSACTIONS, work: 0.4 },
@@ -171,7 +173,7 @@ export class PeakSearch {
   get transactions(): number {
     const [today] = this.windows;
     if (today === undefined) return this.context.transactions ?? PILOT_TRANSACTIONS;
-    const cost = workPerTransaction(today.trial.result);
+    const cost = this.context.costPerWork * workPerTransaction(today.trial.result);
     const lengths = LENGTHS.map(({ transactions, work }) => Math.min(transactions, work / cost));
     return this.context.transactions ?? Math.max(...lengths);
   }
