@@ -58,6 +58,6 @@ export { type FastOptions, simulateFast } from './studies/fast/simulate-fast.ts'
 export { localSimulator } from './studies/local-simulator.ts';
 export type { Simulator } from './studies/simulator.ts';
 export { CannotSize } from './studies/size/plan.ts';
-export type { SizedCandidate, Sizing } from './studies/size/result.ts';
+export type { Recommendation, SizedCandidate, Sizing } from './studies/size/result.ts';
 export { findSize, type SizeOptions } from './studies/size/size.ts';
 export { bottleneck, type Resource, utilizations } from './studies/utilization.ts';

@@ -42,6 +42,7 @@ export type WarningData =
   | { code: 'few-transactions'; transactions: number }
   | { code: 'burstable-cpu'; instance: string }
   | { code: 'thin-margin'; cpu: number }
+  | { code: 'outgrown'; days: number }
   | { code: 'inexact-cost' | 'inexact-estimate' | 'simulated-in-full' | 'undecided' }
   | { code: 'trade-off' | 'scenario-warnings' | 'uncoded' };
 

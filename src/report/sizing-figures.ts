@@ -1,8 +1,10 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
 
-import { formatBytes, formatCount, formatPercent } from '../kernel/format.ts';
+import { counted, formatBytes, formatCount, formatPercent } from '../kernel/format.ts';
+import type { ComparisonResult } from '../measure/result.ts';
 import { STANDARD_FAILURE } from '../studies/size/failure.ts';
-import type { SizedCandidate, Sizing, Winner } from '../studies/size/result.ts';
+import { conditionsText } from '../studies/size/recommend.ts';
+import type { Recommendation, SizedCandidate, Sizing, Winner } from '../studies/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
 import { formatValue } from './units.ts';
 import { sides } from './verdicts.ts';
@@ -17,12 +19,48 @@ export function costText({ load, fixedMonthly }: SizedCandidate): string {
   return load ? formatDollars(load.monthly) : `${formatDollars(fixedMonthly)}+`;
 }
 
-export function reasonText({ reason, checks }: SizedCandidate): string {
-  const missed = checks.filter(({ holds }) => !holds);
-  return missed.reduce(
-    (text, check) => text.replace(check.text, () => `${check.text} (${sides(check)})`),
+/** Returns the configuration that a report leads with, and that is written as a scenario. */
+export function leadOf({ recommended, winner }: Sizing): Winner | null {
+  return recommended ?? winner;
+}
+
+/** Returns the cheapest candidate that passes, if another one is recommended. */
+export function cheaperOf({ recommended, winner }: Sizing): Winner | null {
+  return recommended && recommended.status !== 'winner' ? winner : null;
+}
+
+/** Says why a candidate lost, or why it is not recommended. */
+export function reasonText({ reason, checks, objection }: SizedCandidate): string {
+  if (objection) return withValues(objection.text, objection.missed);
+  return withValues(
     reason ?? '',
+    checks.filter(({ holds }) => !holds),
   );
+}
+
+function withValues(text: string, checks: readonly ComparisonResult[]): string {
+  return checks.reduce(
+    (all, check) => all.replace(check.text, () => `${check.text} (${sides(check)})`),
+    text,
+  );
+}
+
+/** Says under which worse conditions the recommended candidate still meets the requirements. */
+export function marginLines({ margin, burstable, data }: Recommendation): string[] {
+  const { cpuSlowdown, growthDays, addedBytes, load } = margin;
+  const conditions = conditionsText(cpuSlowdown, addedBytes > 0 ? growthDays : 0);
+  const size = addedBytes > 0 ? ` (${formatBytes(data.bytes + addedBytes)})` : '';
+  const baseline = burstable && `its baseline of ${formatPercent(burstable.baseline)} CPU`;
+  const isUnder = burstable && load.cpu <= burstable.baseline;
+  return [
+    `it still passes ${conditions}${size}: p99 ${seconds(load.latencyP99)}, CPU ` +
+      `${formatPercent(load.cpu)}, disk I/O ${formatPercent(load.disk)}. That CPU is the bad end ` +
+      'of the model’s measured error',
+    ...(burstable && isUnder ? [`it is burstable, but even then it stays under ${baseline}`] : []),
+    ...(burstable && !isUnder
+      ? [`it is burstable and would then exceed ${baseline}; the scenario asks for this type`]
+      : []),
+  ];
 }
 
 export function billRows({ bill, load }: Winner): Rows {
@@ -38,7 +76,7 @@ export function billRows({ bill, load }: Winner): Rows {
   ];
 }
 
-export function headroomLines({ load, busiest, cpuError, data }: Winner): string[] {
+export function headroomLines({ load, busiest, cpuError, data, confirmation }: Winner): string[] {
   const { cpu, disk } = load!;
   const [low, high] = [cpuError.low, cpuError.high].map((ratio) => formatPercent(cpu * ratio));
   const range = cpu < 0.01 ? '' : ` (${low} to ${high} within the model’s error)`;
@@ -51,7 +89,18 @@ export function headroomLines({ load, busiest, cpuError, data }: Winner): string
         ]
       : []),
     dataText(data),
+    confirmationText(confirmation),
   ];
+}
+
+function confirmationText(confirmation: Winner['confirmation']): string {
+  const { seeds, cycleShare, vacuums, hasWholeScenario } = confirmation;
+  const cycle =
+    cycleShare < 1 ? `${formatPercent(cycleShare)} of a checkpoint cycle` : 'its steady state';
+  return (
+    `confirmed in ${hasWholeScenario ? 'the whole scenario and in ' : ''}${cycle}` +
+    `${vacuums > 0 ? `, with ${counted(vacuums, 'vacuum')}` : ''}; seeds ${seeds.join(', ')}`
+  );
 }
 
 function dataText({ bytes, bytesPerDay, daysUntilFull: days }: Winner['data']): string {
@@ -62,8 +111,8 @@ function dataText({ bytes, bytesPerDay, daysUntilFull: days }: Winner['data']): 
   return `${growing}; the disk lasts ${days > 3650 ? 'over 10 years' : `about ${days} days`}`;
 }
 
-export function frontierRows({ frontier, candidates }: Sizing): Rows {
-  const signs: Record<string, string> = { winner: '★', passed: '✓' };
+export function frontierRows({ frontier, candidates, recommended }: Sizing): Rows {
+  const signs: Record<string, string> = { winner: recommended ? '✓' : '★', passed: '✓' };
   return [
     ['  configuration', 'a month', 'p99', 'CPU', 'lost', 'downtime'],
     ...frontier.map((index) => {
@@ -71,7 +120,7 @@ export function frontierRows({ frontier, candidates }: Sizing): Rows {
       const mark = failure?.isShared ? '~' : '';
       const lost = failure?.lostCommits ?? null;
       return [
-        `${signs[status] ?? '✗'} ${label}`,
+        `${index === recommended?.index ? '★' : (signs[status] ?? '✗')} ${label}`,
         formatDollars(load!.monthly),
         seconds(load!.latencyP99),
         formatPercent(load!.cpu),
@@ -82,22 +131,23 @@ export function frontierRows({ frontier, candidates }: Sizing): Rows {
   ];
 }
 
-export function frontierNote({ failure }: Sizing): string {
+export function frontierNote({ failure, recommended }: Sizing): string {
   return (
-    '★ winner, ✓ meets the requirements, ✗ misses one. Lost commits and downtime come from ' +
+    `★ ${recommended ? 'recommended' : 'cheapest'}, ✓ meets the requirements, ✗ misses one. ` +
+    'Lost commits and downtime come from ' +
     `${failure === STANDARD_FAILURE ? 'a standard failure: ' : ''}${failure}. ` +
-    '~ marks figures shared from the largest hardware of the same topology.'
+    '~ marks figures shared from other hardware of the same topology.'
   );
 }
 
-export function countsText({ counts, seconds: lengths, seed }: Sizing): string {
+export function countsText({ counts, seconds: lengths }: Sizing): string {
   const { candidates, unavailable, pruned, costlier, simulated, confirmed, failureRuns } = counts;
+  const peaks = counts.peaks > 1 ? ` at each of ${counts.peaks} peaks` : '';
   return (
-    `${candidates} candidate${candidates === 1 ? '' : 's'}: ${unavailable} unavailable, ` +
-    `${pruned} pruned by bounds, ` +
-    `${costlier} by cost, ${simulated} simulated for ${seconds(lengths.screening)}. Of these, ` +
-    `${confirmed} ran for ${seconds(lengths.confirmation)} and ${failureRuns} with faults. ` +
-    `All runs use seed ${seed}.`
+    `${counted(candidates, 'candidate')}: ${unavailable} unavailable, ${pruned} pruned by ` +
+    `bounds, ${costlier} by cost, ${simulated} simulated for ${seconds(lengths.screening)}` +
+    `${peaks}. Of these, ${confirmed} had longer runs and ${failureRuns} ran with faults. ` +
+    `${counts.marginRuns} ran with a slower CPU.`
   );
 }
 
@@ -124,6 +174,7 @@ export function checkLines({ requirements }: Sizing, { checks }: SizedCandidate)
   const notes = { slo: '', default: ' (default)', implied: ' (implied)' };
   return checks.map((check) => {
     const { origin = 'slo' } = requirements.find(({ text }) => text === check.text) ?? {};
-    return `${check.holds ? '✓' : '✗'} ${check.text}${notes[origin]}: ${sides(check)}`;
+    const sign = check.undecided ? '?' : check.holds ? '✓' : '✗';
+    return `${sign} ${check.text}${notes[origin]}: ${sides(check)}`;
   });
 }

@@ -90,7 +90,9 @@ size: {instances: [m7g.medium, m7g.large, m6i.large, m7g.xlarge, m7g.2xlarge]}`,
   expect(having(pruned, 'pruned')).toEqual(['m7g.medium', 'm7g.large', 'm6i.large']);
   expect(having(all, 'failed')).toEqual(having(pruned, 'pruned'));
   expect(pruned.winner.choice).toEqual(all.winner.choice);
+  // Only the winner runs, alone and with a standby.
   expect(pruned.counts.simulated).toBe(2);
+  expect(pruned.recommended.choice).toEqual(all.recommended.choice);
 }, 300_000);
 
 test('a backlog that grows slowly loses, however lax the latency limit', async () => {
@@ -101,6 +103,20 @@ test('a backlog that grows slowly loses, however lax the latency limit', async (
     ),
   );
   expect(sizing.winner.choice.instance).toBe('m7g.large');
+}, 300_000);
+
+test('with a slower CPU, the recommended size passes a full run and the cheapest fails', async () => {
+  const { winner, recommended, ...sizing } = await size(
+    cpuBound(
+      'count: 8, rate: 36/s',
+      'slo: [latency.p50 < 100ms]\nsize: {instances: [m7g.medium, m7g.large], replicas: 0}',
+    ),
+  );
+  const slowed = (each) => {
+    const set = [`hardware.db.speed=${1 / recommended.margin.cpuSlowdown}`];
+    return simulate(loadScenario(winnerText(sizing, each), { set }).runs[0]).verdict;
+  };
+  expect([slowed(winner), slowed(recommended)]).toEqual(['failed', 'held']);
 }, 300_000);
 
 test('a varying load is sized for its peak, with and without pruning', async () => {
@@ -158,7 +174,7 @@ test('a section with only margins keeps the default candidates', async () => {
 test('a confirmation run leaves out its first moments, unless the start is cold', async () => {
   const warmupOf = async (rest) => {
     const run = runOf(scenarioWith(1, rest).replace('500ms', '0s'));
-    return (await planSearch(run, localSimulator(), 1)).confirmation.scenario.warmup;
+    return (await planSearch(run, localSimulator(), 1)).whole.scenario.warmup;
   };
   expect(await warmupOf('')).toBeGreaterThan(0);
   expect(await warmupOf('start: {buffers: cold}')).toBe(0);

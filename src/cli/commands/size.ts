@@ -4,6 +4,7 @@ import { codedWarnings, type Warning, warnIf, warningFields } from '../../measur
 import { reportAssets } from '../../platform/assets.ts';
 import { writeWhole } from '../../platform/output-files.ts';
 import { renderSizingHtml } from '../../report/html/sizing.ts';
+import { leadOf } from '../../report/sizing-figures.ts';
 import { ladderText } from '../../report/terminal/ladder.ts';
 import { renderSizing, winnerText } from '../../report/terminal/sizing.ts';
 import { peakLoad } from '../../scenario/offered-load.ts';
@@ -56,13 +57,14 @@ export function addSize(program: Command, io: Io, finish: (status: ExitStatus) =
     .summary('find the cheapest configuration that meets the requirements')
     .description(
       'Searches instance types, disks, replicas, pool sizes, commit levels and storage kinds ' +
-        'for the cheapest configuration that meets `slo`, and writes it as a scenario.',
+        'for the cheapest configuration that meets `slo`. It recommends the cheapest that also ' +
+        "has a margin for the model's error and for growth, and writes that one as a scenario.",
     )
     .argument('<file>', 'a scenario file, or the name of a bundled scenario')
     .option('--variant <name>', 'use this variant instead of the base')
     .option('--exhaustive', 'run every candidate in full instead of pruning')
     .option('--no-ladder', "do not try the scaling steps on today's hardware")
-    .option('--out <file>', "file for the winner's scenario (default: SCENARIO-sized.yaml)")
+    .option('--out <file>', 'file for the recommended scenario (default: SCENARIO-sized.yaml)')
     .option('--force', 'replace the file that --out names if it exists')
     .option('--html <file>', 'write the result as an HTML page');
   addSearchOptions(command)
@@ -110,7 +112,7 @@ async function sizeCommand(
       text: (style) =>
         renderSizing(sizing, style) +
         (ladder === null ? '' : `\n${ladderText(ladder, style).join('\n')}\n`) +
-        (written === null ? '' : `\nwrote the winner to ${written}\n`),
+        (written === null ? '' : `\nwrote ${leadOf(sizing)!.label} to ${written}\n`),
       json: () => ({ pgherd: io.version, ...sizing, ladder, written }),
       html: () => renderSizingHtml(sizing, io.version, ladder, reportAssets(), command),
     },
@@ -136,8 +138,9 @@ function saveWinner(
   options: Omit<SizeCommandOptions, 'variant'>,
   caveats: readonly Warning[],
 ): { written: string | null; failure: string | null } {
-  if (!sizing.winner) return { written: null, failure: null };
-  const text = winnerText(sizing, sizing.winner, caveats);
+  const lead = leadOf(sizing);
+  if (!lead) return { written: null, failure: null };
+  const text = winnerText(sizing, lead, caveats);
   const chosen = winnerPath(search, options, text);
   if (!chosen.ok) return { written: null, failure: chosen.message };
   const failure = writeWhole(chosen.path, text);

@@ -7,14 +7,19 @@ import type { Chart, Line, Point, Section } from './spec.ts';
 
 type Figure = (candidate: SizedCandidate) => number | null | undefined;
 
-export function sizingSection({ candidates, frontier, requirements }: Sizing): Section {
+export function sizingSection(sizing: Sizing): Section {
+  const { candidates, frontier, requirements, recommended } = sizing;
   const priced = candidates
     .filter(({ load }) => load && load.monthly !== null)
     .sort((a, b) => a.load!.monthly! - b.load!.monthly!);
   const best = new Set(frontier.map((index) => candidates[index]));
-  const losers = priced.filter(({ status }) => status !== 'winner');
+  const advised = recommended && candidates[recommended.index];
+  const cheapest = priced.filter((each) => each.status === 'winner' && each !== advised);
+  const losers = priced.filter((each) => each.status !== 'winner' && each !== advised);
+  const lead = advised ?? cheapest[0];
   const groups = [
-    { name: 'winner', style: 2, members: priced.filter(({ status }) => status === 'winner') },
+    { name: 'recommended', style: 2, members: advised ? [advised] : [] },
+    { name: 'cheapest', style: advised ? 1 : 2, members: cheapest },
     { name: 'frontier', style: 0, members: losers.filter((each) => best.has(each)) },
     { name: 'other candidates', style: 7, members: losers.filter((each) => !best.has(each)) },
   ].filter(({ members }) => members.length > 0);
@@ -33,7 +38,7 @@ export function sizingSection({ candidates, frontier, requirements }: Sizing): S
         isScatter: true,
         x: members.map(({ load }) => load!.monthly!),
         y: members.map((each) => figure(each) ?? null),
-        points: members.map((each) => pointOf(each, metric !== 'latency.p99')),
+        points: members.map((each) => pointOf(each, each === lead, metric !== 'latency.p99')),
       }),
     ),
   });
@@ -49,10 +54,10 @@ export function sizingSection({ candidates, frontier, requirements }: Sizing): S
   };
 }
 
-function pointOf(candidate: SizedCandidate, isAboutFailure: boolean): Point {
+function pointOf(candidate: SizedCandidate, isLead: boolean, isAboutFailure: boolean): Point {
   const { label, status, failure } = candidate;
   const shared = isAboutFailure && failure?.isShared ? ' (figure of the same topology)' : '';
-  if (status === 'winner') return { note: label + shared, look: 'ringed' };
+  if (isLead) return { note: label + shared, look: 'ringed' };
   const note = `${label}${shared}: ${reasonText(candidate)}`;
-  return status === 'passed' ? { note } : { note, look: 'hollow' };
+  return status === 'passed' || status === 'winner' ? { note } : { note, look: 'hollow' };
 }

@@ -4,6 +4,7 @@ import type { SizedCandidate, Sizing, Winner } from '../../studies/size/result.t
 import { sizingCharts } from '../charts/sections.ts';
 import {
   billRows,
+  cheaperOf,
   checkLines,
   costText,
   countsText,
@@ -11,6 +12,8 @@ import {
   frontierNote,
   frontierRows,
   headroomLines,
+  leadOf,
+  marginLines,
   reasonText,
 } from '../sizing-figures.ts';
 import { ladderText } from '../terminal/ladder.ts';
@@ -27,7 +30,8 @@ export function renderSizingHtml(
   assets?: Assets,
   command?: string,
 ): string {
-  const { scenario, winner, nearestMiss, warnings, seed } = sizing;
+  const { scenario, nearestMiss, warnings, seed } = sizing;
+  const winner = leadOf(sizing);
   const judged = winner ?? nearestMiss;
   const document: Document = {
     title: `Sizing ${scenario}`,
@@ -36,7 +40,7 @@ export function renderSizingHtml(
     caveat: '',
     standing: winner ? 'held' : 'failed',
     sections: [
-      ['Winner', winner && winnerMarkup(winner)],
+      [sizing.recommended ? 'Recommended' : 'Cheapest', winner && winnerMarkup(sizing, winner)],
       ['Requirements', judged && requirementsMarkup(sizing, judged)],
       ['Charts', sizingCharts(sizing)],
       ['Frontier', frontierMarkup(sizing)],
@@ -51,23 +55,39 @@ export function renderSizingHtml(
   return renderDocument(document, assets);
 }
 
-function answerOf({ winner, nearestMiss: miss }: Sizing): Markup {
+function answerOf(sizing: Sizing): Markup {
+  const { winner, recommended, nearestMiss: miss } = sizing;
+  if (recommended) {
+    const cheaper = cheaperOf(sizing);
+    const beside =
+      cheaper && html` Without a margin, ${cheaper.label} would do, at ${costText(cheaper)}.`;
+    return html`The cheapest configuration that meets the requirements with a safe margin is
+<b>${recommended.label}</b>, at ${costText(recommended)} a month.${beside}`;
+  }
   if (winner) {
     return html`The cheapest configuration that meets the requirements is <b>${winner.label}</b>,
 at ${costText(winner)} a month.`;
   }
-  if (miss === null) return html`No candidate meets the requirements.`;
+  if (miss === null) return html`No candidate is known to meet the requirements.`;
   return html`No candidate meets the requirements. The nearest miss is <b>${miss.label}</b>, at
 ${costText(miss)} a month: ${reasonText(miss)}.`;
 }
 
-function winnerMarkup(winner: Winner): Markup {
-  return html`<h2>Cheapest that meets the requirements: ${costText(winner)} a month</h2>
-${list(winner.shoppingList)}${table(billRows(winner))}`;
+function winnerMarkup(sizing: Sizing, winner: Winner): Markup {
+  const { recommended } = sizing;
+  const cheaper = cheaperOf(sizing);
+  const cheapest = 'Cheapest that meets the requirements';
+  const beside =
+    cheaper &&
+    html`<h3>${cheapest}: ${costText(cheaper)} a month</h3>
+${list([cheaper.label, `not recommended: ${reasonText(cheaper)}`])}`;
+  return html`<h2>${recommended ? 'Recommended' : cheapest}: ${costText(winner)} a month</h2>
+${list([...winner.shoppingList, ...(recommended ? marginLines(recommended) : [])])}
+${table(billRows(winner))}${beside}`;
 }
 
 function requirementsMarkup(sizing: Sizing, judged: SizedCandidate): Markup {
-  const { winner } = sizing;
+  const winner = leadOf(sizing);
   return html`<h2>Requirements ${winner ? 'and headroom' : 'of the nearest miss'}</h2>
 ${list([...checkLines(sizing, judged), ...(winner ? headroomLines(winner) : [])])}`;
 }

@@ -5,6 +5,7 @@ import type { Sizing, Winner } from '../../studies/size/result.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import {
   billRows,
+  cheaperOf,
   checkLines,
   costText,
   countsText,
@@ -13,6 +14,8 @@ import {
   frontierNote,
   frontierRows,
   headroomLines,
+  leadOf,
+  marginLines,
   reasonText,
 } from '../sizing-figures.ts';
 import { type Style, table, wrap } from './style.ts';
@@ -22,7 +25,8 @@ export const WINNER_HEADER = '# Written by `pgherd size`';
 
 export function renderSizing(given: Sizing, style: Style): string {
   const sizing = withEscapedControls(given);
-  const { winner, scenario, variant, warnings } = sizing;
+  const { scenario, variant, warnings } = sizing;
+  const winner = leadOf(sizing);
   const excluded = exclusionLines(sizing, winner ? ['unavailable'] : ['unavailable', 'pruned']);
   const sections = [
     [
@@ -44,11 +48,28 @@ function indented(texts: readonly string[], style: Style, by = 2): string[] {
 }
 
 function winnerSections(sizing: Sizing, winner: Winner, style: Style): string[][] {
+  const { recommended } = sizing;
+  const cheaper = cheaperOf(sizing);
+  const cheapest = 'cheapest that meets the requirements';
+  const title = cheaper
+    ? 'recommended'
+    : recommended
+      ? `recommended, and the ${cheapest}`
+      : cheapest;
   return [
     [
-      style.good(`★ cheapest that meets the requirements: ${costText(winner)} a month`),
-      ...indented(winner.shoppingList, style),
+      style.good(`★ ${title}: ${costText(winner)} a month`),
+      ...indented(
+        [...winner.shoppingList, ...(recommended ? marginLines(recommended) : [])],
+        style,
+      ),
     ],
+    cheaper
+      ? [
+          style.strong(`${cheapest}: ${costText(cheaper)} a month`),
+          ...indented([cheaper.label, `not recommended: ${reasonText(cheaper)}`], style),
+        ]
+      : [],
     table(billRows(winner), style),
     [
       style.strong('requirements and headroom'),
@@ -60,6 +81,12 @@ function winnerSections(sizing: Sizing, winner: Winner, style: Style): string[][
 function missSection(sizing: Sizing, style: Style): string[] {
   const { nearestMiss: miss } = sizing;
   const heading = style.bad('✗ no candidate meets the requirements');
+  const unknown = sizing.candidates.find((each) => each.checks.some((check) => check.undecided));
+  if (!miss && unknown)
+    return [
+      style.bad('? no candidate is known to meet the requirements'),
+      ...indented(checkLines(sizing, unknown), style),
+    ];
   if (!miss) return [heading];
   return [
     heading,

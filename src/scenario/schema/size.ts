@@ -74,8 +74,8 @@ export const sizeSection = section('size', {
   ),
   growth_days: optional(
     count(0, 3650),
-    'the days of data growth that every disk must hold; default 90 for the volumes that the ' +
-      'search sizes, and none for other disks',
+    'the days of data growth that every disk must hold; default 90 for the recommendation and ' +
+      'the volumes that the search sizes, and none for other disks',
   ),
   max_utilization: optional(
     fraction,

@@ -1,18 +1,23 @@
 /** A candidate during the search, and what can be known of it before it is simulated. */
 import type { CostCategory } from '../../measure/charges.ts';
-import type { ComparisonResult, RunResult } from '../../measure/result.ts';
+import type { ComparisonResult } from '../../measure/result.ts';
 import { hostCharges, proxyCharges } from '../../run/billing/hosts.ts';
 import type { Machine, Scenario } from '../../scenario/model.ts';
 import type { Problem } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
+import type { Sample } from '../confirmation.ts';
 import { deriveChoice, type Plan } from './plan.ts';
-import type { Choice, Status } from './result.ts';
+import type { Choice, Confirmation, Objection, Status } from './result.ts';
+import { hasDisk } from './space.ts';
 import { objectionTo } from './topology.ts';
-import { changesTo, copyOf, entriesAt, remove } from './values.ts';
+import { changesTo, copyOf, entriesAt, remove, type Values } from './values.ts';
+
+/** A run with its result. */
+export type Trial = Sample;
 
 export interface Candidate {
   readonly choice: Choice;
-  /** Its screening run; null if it is unavailable. */
+  /** Its hosts, servers and clients, perhaps without the SQL; null if it is unavailable. */
   readonly run: Run | null;
   /** US dollars per month that do not depend on the load; null if unknown. */
   fixed: number | null;
@@ -21,10 +26,17 @@ export interface Candidate {
   reason: string | null;
   /** The requirements that it missed. */
   missed: readonly ComparisonResult[];
-  screened?: RunResult;
-  confirmed?: { readonly run: Run; readonly result: RunResult };
+  /** Its screening runs, one for each peak. */
+  screened?: readonly Trial[];
+  /** Its run of the whole scenario, or else of a cycle at each peak. The first one is billed. */
+  confirmed?: readonly Trial[];
   /** Its own run with faults. */
-  failure?: RunResult;
+  failure?: Trial;
+  /** The results of its checks, and what its runs have covered, once it has had all of them. */
+  checks?: readonly ComparisonResult[];
+  confirmation?: Confirmation;
+  /** Why it is not recommended, whether or not it meets the requirements. */
+  objection?: Objection;
 }
 
 /** The parts of a bill that are extrapolated from what a run used. */
@@ -38,7 +50,8 @@ export const USAGE: readonly CostCategory[] = [
 /** Derives and prices the choices. Returns them by fixed charges, the unavailable ones last. */
 export async function candidatesOf(plan: Plan, choices: readonly Choice[]): Promise<Candidate[]> {
   const candidates: Candidate[] = [];
-  for (const choice of choices) candidates.push(await candidateOf(plan, choice));
+  const outline = await outlineOf(plan);
+  for (const choice of choices) candidates.push(await candidateOf(plan, choice, outline));
   await priceServices(plan, candidates);
   for (const candidate of candidates) {
     if (candidate.status !== null || candidate.fixed !== null) continue;
@@ -61,12 +74,31 @@ export function problemsText([first]: readonly Problem[]): string {
   return `${first!.what}: ${first!.why}`;
 }
 
-async function candidateOf(plan: Plan, choice: Choice): Promise<Candidate> {
+/**
+ * Returns the first screening run without its SQL, whose compilation is most of the time that it
+ * takes to derive a candidate. Returns null if there are no plans, or other sections need them.
+ */
+async function outlineOf({ peaks, simulator }: Plan): Promise<Run | null> {
+  const { screening } = peaks[0]!;
+  const { plans, transactions } = screening.scenario.workload;
+  if (plans === null) return null;
+  const simple = [...transactions.keys()].map((name) => [name, { builtin: 'select-only' }]);
+  const { clients } = screening.values['workload'] as Values;
+  const workload = { clients, transactions: Object.fromEntries(simple) };
+  const derived = await simulator.derive(screening, { workload, slo: null });
+  return derived.ok ? derived.run : null;
+}
+
+/** Derives a choice. The fixed charges of separated storage are left unknown. */
+async function candidateOf(plan: Plan, choice: Choice, outline: Run | null): Promise<Candidate> {
   const blank = { choice, run: null, fixed: null, missed: [] };
   const unavailable = (reason: string): Candidate => ({ status: 'unavailable', reason, ...blank });
   const objection = objectionTo(choice, plan.current);
   if (objection !== null) return unavailable(objection);
-  const derived = await deriveChoice(plan, plan.screening, choice);
+  // Separated storage is priced by the size of the tables.
+  const quick =
+    outline && hasDisk(choice.storage) ? await deriveChoice(plan, outline, choice) : null;
+  const derived = quick?.ok ? quick : await deriveChoice(plan, plan.peaks[0]!.screening, choice);
   if (!derived.ok) return unavailable(problemsText(derived.problems));
   const { run } = derived;
   const notSold = run.warnings.find(({ code }) => code === 'not-sold');
@@ -123,6 +155,20 @@ export function machineOf({ scenario }: Run, server: string): Machine {
 }
 
 /** Candidates with the same key differ only in their hardware. */
-export function topologyOf({ choice }: Candidate): string {
-  return `${choice.storage} ${choice.replicas} ${choice.commit} ${choice.poolSize}`;
+export function topologyOf({ choice }: { choice: Choice }): string {
+  const { storage, replicas, commit, poolSize, failover = false } = choice;
+  return `${storage} ${replicas} ${commit} ${poolSize} ${failover}`;
+}
+
+/** Marks the candidate as failed if it missed anything. */
+export function fail(candidate: Candidate, missed: readonly ComparisonResult[]): void {
+  if (missed.length === 0) return;
+  const known = candidate.missed.filter(({ text }) => !missed.some((each) => each.text === text));
+  candidate.missed = [...known, ...missed];
+  decide(candidate, 'failed', 'misses');
+}
+
+/** Whether the candidate has met the requirements, or still may. */
+export function isAlive({ status }: Candidate): boolean {
+  return status === null || status === 'passed';
 }

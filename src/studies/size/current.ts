@@ -2,11 +2,11 @@
 
 import { managerOf } from '../../components/managers/catalog.ts';
 import { type Metrics, read } from '../../measure/reading.ts';
-import type { RunResult } from '../../measure/result.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { dailyGrowth, tablesOf } from './growth.ts';
-import type { CommitLevel, StorageKind } from './result.ts';
+import type { Trial } from './candidate.ts';
+import { dailyGrowth, growingTables, type TableGrowth, tablesOf } from './growth.ts';
+import type { Choice, CommitLevel, StorageKind } from './result.ts';
 import { entriesAt } from './values.ts';
 
 export interface Current {
@@ -26,13 +26,15 @@ export interface Current {
   readonly dataBytes: number;
   /** The growth of the fastest-growing server at the mean load. */
   readonly bytesPerDay: number;
+  readonly growth: readonly TableGrowth[];
   /** The transactions that committed writes, and those that only read. */
   readonly writers: readonly string[];
   readonly readers: readonly string[];
 }
 
-/** `metrics` come from `window`, a short run of `run`. */
-export function currentOf(run: Run, window: Run, { metrics }: RunResult): Current {
+/** `peaks` are short runs of `run`, one at each peak of its load. */
+export function currentOf(run: Run, peaks: readonly Trial[]): Current {
+  const { metrics } = peaks[0]!.result;
   const { scenario } = run;
   const servers = [...scenario.servers.values()];
   const primaries = servers.filter(({ standbyOf }) => standbyOf === null);
@@ -43,7 +45,9 @@ export function currentOf(run: Run, window: Run, { metrics }: RunResult): Curren
   const kind = primary.storage.kind as StorageKind;
   const doing = (what: string) =>
     [...scenario.workload.transactions.keys()].filter((name) =>
-      read(metrics).exceeds(`transactions.${name}.throughput.${what}`),
+      peaks.some(({ result }) =>
+        read(result.metrics).exceeds(`transactions.${name}.throughput.${what}`),
+      ),
     );
   return {
     run,
@@ -56,10 +60,16 @@ export function currentOf(run: Run, window: Run, { metrics }: RunResult): Curren
     commit: commitOf(scenario, primary),
     poolSize: poolSizeOf(run),
     dataBytes: Math.max(...servers.map(({ name }) => dataBytesOf(metrics, name))),
-    bytesPerDay: dailyGrowth(run, window, metrics),
+    bytesPerDay: dailyGrowth(run, peaks),
+    growth: growingTables(run, peaks),
     writers: doing('write'),
     readers: doing('read'),
   };
+}
+
+/** Returns the choice that changes nothing. */
+export function choiceAsWritten({ storage, replicas, commit }: Current): Choice {
+  return { storage, instance: null, disk: null, replicas, poolSize: 0, commit };
 }
 
 function commitOf(scenario: Scenario, { settings }: Server): CommitLevel {

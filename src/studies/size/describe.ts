@@ -7,6 +7,7 @@ import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { machineOf } from './candidate.ts';
 import type { Current } from './current.ts';
+import { isAboutFailure } from './requirements.ts';
 import type { Choice, DiskChoice, StorageKind } from './result.ts';
 import { hasDisk, waitsForStandby } from './space.ts';
 import { copyOf, entriesAt, remove, type Values } from './values.ts';
@@ -101,13 +102,16 @@ function commitText({ storage, replicas, commit }: Choice): string {
 }
 
 /**
- * Returns the confirmation run as a scenario that passes. Checks and invariants about faults are
- * dropped if the run has none for them to observe.
+ * Returns the whole scenario with the checks that it passes. Checks and invariants about faults
+ * are dropped if `result`, that of its confirmation, had none for them to observe.
  */
 export function winnerScenario(run: Run, result: RunResult, name: string, label: string): Values {
   const values = copyOf(run);
   remove(values, 'name', 'slo', 'invariants');
-  const slo = (result.slo ?? []).filter(({ holds }) => holds).map(({ text }) => text);
+  const hasFaults = run.scenario.faults.length > 0;
+  const slo = run.scenario.slo
+    .filter((check, index) => result.slo![index]!.holds || !(hasFaults || isAboutFailure(check)))
+    .map(({ text }) => text);
   const invariants = ((run.values['invariants'] ?? []) as unknown[]).filter(
     (_, index) => result.invariants[index]?.verdict === 'held',
   );

@@ -1,15 +1,20 @@
 /** Gives a scenario's servers the instance type and disk of a choice. */
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
+import { significant } from '../../kernel/format.ts';
 import { writeSize } from '../../scenario/units.ts';
+import type { Run } from '../../scenario/variants.ts';
 import type { Current } from './current.ts';
 import type { Choice, DiskChoice } from './result.ts';
 import { entriesAt, freeName, mapAt, remove, type Values } from './values.ts';
 
+/** The lowest `speed` that a scenario may have. */
+const SLOWEST = 0.01;
+
 export function applyHardware(values: Values, current: Current, choice: Choice): void {
   if (choice.instance === null && choice.disk === null) return;
   const instance = choice.instance === null ? null : findInstance(choice.instance)!;
-  for (const name of serverEntries(values, current)) {
+  for (const name of serverEntries(values, current.run)) {
     const hardware = mapAt(values, 'hardware');
     const { profile, ...own } = hardware[name] as Values;
     hardware[name] = {
@@ -21,8 +26,18 @@ export function applyHardware(values: Values, current: Current, choice: Choice):
   if (instance) applyMemory(values, current, instance, choice);
 }
 
+/** Makes the CPUs of the servers in `values`, which are those of `run`, `factor` times slower. */
+export function slowDown(values: Values, run: Run, factor: number): void {
+  const { hardware, hosts, servers } = run.scenario;
+  const [first] = servers.values();
+  for (const name of serverEntries(values, run)) {
+    const { speed } = hardware.get(name) ?? hosts.get(first!.host)!.machine;
+    mapAt(values, 'hardware', name)['speed'] = Math.max(SLOWEST, significant(speed / factor, 4));
+  }
+}
+
 /** Returns the entries of `hardware` that servers use, adding one for the default hardware. */
-function serverEntries(values: Values, { run: { scenario } }: Current): Set<string> {
+function serverEntries(values: Values, { scenario }: Run): Set<string> {
   const added = freeName('db', [...scenario.hardware.keys()]);
   const names = new Set<string>();
   for (const server of scenario.servers.values()) {

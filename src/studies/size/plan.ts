@@ -1,16 +1,17 @@
 /** Prepares a search: its requirements, and the runs from which each candidate's runs derive. */
 import { toSeconds } from '../../kernel/time.ts';
-import type { RunResult } from '../../measure/result.ts';
 import { type Comparison, parseComparison } from '../../scenario/checks/expression.ts';
 import { referencesInSlo } from '../../scenario/checks/references.ts';
-import { loadVaries, meanLoad, peakLoad } from '../../scenario/offered-load.ts';
+import { loadVaries, meanLoad } from '../../scenario/offered-load.ts';
 import type { Problem } from '../../scenario/problem.ts';
 import { type SizeSection, sizeSection } from '../../scenario/schema/size.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { freezeLoad } from '../load.ts';
+import { workPerTransaction } from '../confirmation.ts';
+import { freezePhase, peaksOf } from '../load-profile.ts';
 import type { Changes, Derived, Simulator } from '../simulator.ts';
 import { scopeOf, windowChanges } from '../window.ts';
+import type { Trial } from './candidate.ts';
 import { type Current, currentOf } from './current.ts';
 import { addStandardFailure } from './failure.ts';
 import { applyHardware } from './hardware.ts';
@@ -26,11 +27,16 @@ import type { Choice, Requirement } from './result.ts';
 import { applyTopology } from './topology.ts';
 import { changesTo, copyOf, entriesAt, mapAt, remove, type Values } from './values.ts';
 
+/** A screening run has fewer transactions if these would cost more CPU seconds than this. */
 const SCREENING_TRANSACTIONS = 5000;
-/** A confirmation run is at least this many times as long as a screening run. */
+const SCREENING_WORK = 1.5;
+const FEWEST_TRANSACTIONS = 400;
+const PILOT_TRANSACTIONS = 100;
+/** A run of the whole scenario is at least this many times as long as a screening run. */
 const CONFIRMATION_FACTOR = 4;
-/** A scenario with more transactions than this is confirmed in a window at its peak load. */
+/** A scenario with more transactions or CPU seconds than this is confirmed only at its peaks. */
 const MOST_TRANSACTIONS = 400_000;
+const MOST_WORK = 60;
 
 /** Thrown for a scenario that cannot be sized. */
 export class CannotSize extends Error {
@@ -42,20 +48,33 @@ export class CannotSize extends Error {
   }
 }
 
+/** One peak of the load, held constant. */
+export interface Peak {
+  /** The scenario as written at this load, and the same shortened for screening. */
+  readonly frozen: Run;
+  readonly screening: Run;
+  /** The screening run of the scenario as written, with the checks that it has. */
+  readonly baseline: Trial;
+  /** The transactions that a screening run is meant to measure. */
+  readonly transactions: number;
+  /** The checks that only this peak's screening runs evaluate. */
+  readonly implied: readonly Comparison[];
+}
+
 export interface Plan {
   readonly simulator: Simulator;
   readonly seed: number;
   readonly section: SizeSection | null;
   readonly current: Current;
-  /** The result of the scenario as written in a screening run. */
-  readonly baseline: RunResult;
   readonly requirements: readonly Requirement[];
-  /** The checks that only screening runs evaluate. */
-  readonly implied: readonly Comparison[];
-  /** The scenario as written, shortened for screening and lengthened for confirmation. */
-  readonly screening: Run;
-  readonly confirmation: Run;
-  /** Whether the confirmation run is a window of a much longer scenario. */
+  /** The stated requirements, which are the `slo` of all runs of candidates. */
+  readonly slo: readonly Comparison[];
+  /** The peak with the most transactions comes first. */
+  readonly peaks: readonly Peak[];
+  /** The whole scenario as written, lengthened if it is too short to confirm anything. */
+  readonly whole: Run;
+  /** Whether runs at the peaks cannot stand for `whole`, and whether it is too long to run. */
+  readonly needsWhole: boolean;
   readonly isShortened: boolean;
   readonly hasFaults: boolean;
   readonly isVarying: boolean;
@@ -64,56 +83,99 @@ export interface Plan {
 export async function planSearch(given: Run, simulator: Simulator, seed: number): Promise<Plan> {
   const problems = referencesInSlo(given);
   if (problems.length > 0) throw new CannotSize(problems);
-  const derive = async (from: Run, changes: Changes) => {
-    const derived = await simulator.derive(from, changes);
-    if (!derived.ok) throw new CannotSize(derived.problems);
-    return derived.run;
-  };
-  const simulate = async (run: Run) => (await simulator.simulate([{ run, seed }]))[0]!;
+  const derive = (from: Run, changes: Changes) => deriveOrThrow(simulator, from, changes);
   const section = 'size' in given.values ? sizeSection.parse(given.values['size']) : null;
   const run = await derive(given, changesTo(given, sizedValues(given, seed)));
-  const atPeak = await derive(run, peakChanges(run));
-  const windowFor = (transactions: number, tps?: number) =>
-    derive(atPeak, windowChanges(atPeak, { transactions, tps }));
-  let window = await windowFor(SCREENING_TRANSACTIONS);
-  let baseline = await simulate(window);
-  const tps = isOpenLoop(run.scenario)
-    ? undefined
-    : baseline.metrics['throughput.tps'] || undefined;
-  if (tps !== undefined) {
-    window = await windowFor(SCREENING_TRANSACTIONS, tps);
-    baseline = await simulate(window);
-  }
-  const stated = statedRequirements(run.scenario, baseline);
+  const { scenario } = run;
+  const measured: MeasuredPeak[] = [];
+  for (const phase of peaksOf(scenario))
+    measured.push(await measurePeak(await derive(run, freezePhase(run, phase)), simulator, seed));
+  const baselines = measured.map(({ baseline }) => baseline);
+  const stated = statedRequirements(
+    scenario,
+    baselines.map(({ result }) => result),
+  );
   const slo = stated.map(({ text }) => text);
-  const implied = impliedChecks(run.scenario.slo, window.scenario, baseline);
-  const isFixed = run.scenario.faults.length > 0 || run.scenario.slo.some(needsWholeRun);
-  const rate = tps ?? meanLoad(run.scenario).rate;
-  const isShortened = !isFixed && rate * toSeconds(run.scenario.duration) > MOST_TRANSACTIONS;
-  const long = isShortened ? await windowFor(MOST_TRANSACTIONS / 2, tps) : run;
-  const longer = isFixed || isShortened ? {} : lengthened(run, window);
+  const isFixed = scenario.faults.length > 0 || scenario.slo.some(needsWholeRun);
+  const count = (measured[0]!.tps ?? meanLoad(scenario).rate) * toSeconds(scenario.duration);
+  const work = count * workPerTransaction(baselines[0]!.result);
+  const isShortened = !isFixed && (count > MOST_TRANSACTIONS || work > MOST_WORK);
+  const whole = await derive(run, { slo, ...(!isFixed && lengthened(run, baselines[0]!.run)) });
+  const peaks: Peak[] = [];
+  for (const { frozen, baseline, transactions } of measured) {
+    const implied = impliedChecks(scenario.slo, baseline.run.scenario, baseline.result);
+    const screening = await derive(baseline.run, { slo });
+    peaks.push({
+      frozen: await derive(frozen, { slo }),
+      screening,
+      baseline,
+      transactions,
+      implied: implied.flatMap(comparisonOf),
+    });
+  }
+  const implied = new Set(peaks.flatMap((peak) => peak.implied.map(({ text }) => text)));
   return {
     simulator,
     seed,
     section,
-    current: currentOf(run, window, baseline),
-    baseline,
+    current: currentOf(run, baselines),
     requirements: [
       ...stated,
       ...[...implied, SUSTAINED].map(
         (text): Requirement => ({ text, origin: 'implied', isAboutFailure: false }),
       ),
     ],
-    implied: implied.flatMap((text) => {
-      const parsed = parseComparison(text);
-      return parsed.ok ? [parsed.comparison] : [];
-    }),
-    screening: await derive(window, { slo, ...warmStart(window) }),
-    confirmation: await derive(long, { slo, ...longer }),
+    slo: whole.scenario.slo,
+    peaks,
+    whole,
+    needsWhole:
+      isFixed || loadVaries(scenario) || startsCold(run) || scenario.invariants.length > 0,
     isShortened,
-    hasFaults: run.scenario.faults.length > 0,
-    isVarying: loadVaries(run.scenario),
+    hasFaults: scenario.faults.length > 0,
+    isVarying: loadVaries(scenario),
   };
+}
+
+interface MeasuredPeak {
+  readonly frozen: Run;
+  readonly baseline: Trial;
+  readonly transactions: number;
+  /** The throughput of closed-loop clients; undefined if it follows from the scenario. */
+  readonly tps: number | undefined;
+}
+
+/**
+ * Screens the scenario as written. A pilot first finds the pace of closed loops, and the cost of
+ * simulating planned statements, which may scan whole tables.
+ */
+async function measurePeak(frozen: Run, simulator: Simulator, seed: number): Promise<MeasuredPeak> {
+  const screen = async (transactions: number, tps?: number): Promise<Trial> => {
+    const window = windowChanges(frozen, { transactions, tps });
+    const run = await deriveOrThrow(simulator, frozen, { ...window, ...warmStart(frozen) });
+    return { run, result: (await simulator.simulate([{ run, seed }]))[0]! };
+  };
+  const isOpen = isOpenLoop(frozen.scenario);
+  const needsPilot = !isOpen || frozen.scenario.workload.plans !== null;
+  const pilot = needsPilot
+    ? await screen(isOpen ? PILOT_TRANSACTIONS : SCREENING_TRANSACTIONS)
+    : null;
+  const tps = (!isOpen && pilot?.result.metrics['throughput.tps']) || undefined;
+  const affordable = pilot
+    ? SCREENING_WORK / workPerTransaction(pilot.result)
+    : Number.POSITIVE_INFINITY;
+  const transactions = Math.max(FEWEST_TRANSACTIONS, Math.min(SCREENING_TRANSACTIONS, affordable));
+  return { frozen, baseline: await screen(transactions, tps), transactions, tps };
+}
+
+async function deriveOrThrow(simulator: Simulator, from: Run, changes: Changes): Promise<Run> {
+  const derived = await simulator.derive(from, changes);
+  if (!derived.ok) throw new CannotSize(derived.problems);
+  return derived.run;
+}
+
+function comparisonOf(text: string): Comparison[] {
+  const parsed = parseComparison(text);
+  return parsed.ok ? [parsed.comparison] : [];
 }
 
 function needsWholeRun(check: Comparison): boolean {
@@ -130,10 +192,6 @@ function sizedValues(run: Run, seed: number): Values {
   return { ...values, seed };
 }
 
-function peakChanges(run: Run): Changes {
-  return loadVaries(run.scenario) ? freezeLoad(run, peakLoad(run.scenario).at) : {};
-}
-
 /** A short run would measure little but the filling of cold caches. */
 function warmStart({ values }: Run): Changes {
   const start = { ...(values['start'] as Values) };
@@ -142,20 +200,24 @@ function warmStart({ values }: Run): Changes {
 }
 
 /**
- * Returns the times of a confirmation run at a constant load. A scenario without a warm-up, such as
+ * Returns the times of the whole scenario at a constant load. A scenario without a warm-up, such as
  * an import, gets that of `window` unless it starts cold: a slow first second can decide its p99.
  */
-function lengthened({ scenario }: Run, { scenario: window }: Run): Changes {
+function lengthened(run: Run, { scenario: window }: Run): Changes {
+  const { scenario } = run;
   if (loadVaries(scenario)) return {};
-  const isCold = [...scenario.servers.values()].some(
-    ({ start }) => start.buffers === 'cold' || start.osCache === 'cold',
-  );
-  const warmup = scenario.warmup === 0 && !isCold ? window.warmup : scenario.warmup;
+  const warmup = scenario.warmup === 0 && !startsCold(run) ? window.warmup : scenario.warmup;
   const least = warmup + CONFIRMATION_FACTOR * (window.duration - window.warmup);
   return {
     ...(warmup !== scenario.warmup && { warmup: writeDuration(warmup) }),
     ...(scenario.duration < least && { duration: writeDuration(least) }),
   };
+}
+
+function startsCold({ scenario }: Run): boolean {
+  return [...scenario.servers.values()].some(
+    ({ start }) => start.buffers === 'cold' || start.osCache === 'cold',
+  );
 }
 
 /** Applies a choice to one of the plan’s runs. */
@@ -170,7 +232,10 @@ export function deriveChoice(
   if (current.isOneCluster || choice.poolSize > 0) {
     applyTopology(values, current, choice, {
       servesReads: section?.replicas !== undefined,
-      needsFailover: limitsDowntime(scenario) || (limitsLoss(scenario) && current.replicas === 0),
+      needsFailover:
+        choice.failover ||
+        limitsDowntime(scenario) ||
+        (limitsLoss(scenario) && current.replicas === 0),
     });
   }
   return simulator.derive(template, changesTo(template, values));
@@ -178,7 +243,7 @@ export function deriveChoice(
 
 /** Returns the run with faults of the candidate whose screening run is `screening`. */
 export function deriveFailure(plan: Plan, choice: Choice, screening: Run): Promise<Derived> {
-  if (plan.hasFaults) return deriveChoice(plan, plan.confirmation, choice);
+  if (plan.hasFaults) return deriveChoice(plan, plan.whole, choice);
   const values = copyOf(screening);
   addStandardFailure(values, screening, plan.current);
   return plan.simulator.derive(screening, changesTo(screening, values));

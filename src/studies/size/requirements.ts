@@ -31,6 +31,11 @@ export function isSteady(check: Comparison): boolean {
   return scopeOf(check) === 'window' && !mentions(check, /^cost\./);
 }
 
+/** Whether the check is on the amount of work, which differs from peak to peak on any hardware. */
+export function isAboutThroughput(check: Comparison): boolean {
+  return mentions(check, /(^|\.)(throughput|offered)\./);
+}
+
 export function limitsLoss({ slo }: Scenario): boolean {
   return slo.some((check) => mentions(check, LOSS));
 }
@@ -40,17 +45,14 @@ export function limitsDowntime({ slo }: Scenario): boolean {
 }
 
 /** Returns the scenario's `slo`, with a latency limit if it requires nothing under load. */
-export function statedRequirements({ slo }: Scenario, current: RunResult): Requirement[] {
+export function statedRequirements({ slo }: Scenario, peaks: readonly RunResult[]): Requirement[] {
   const stated = slo.map((check): Requirement => {
     return { text: check.text, origin: 'slo', isAboutFailure: isAboutFailure(check) };
   });
   if (slo.some((check) => !isAboutFailure(check) && !mentions(check, /^cost\./))) return stated;
   // Queueing for a session is left out, so that an overloaded scenario sets no lax limit.
-  const p99 = read(current.metrics).value('latency.service.p99');
-  const limit = Math.max(
-    DEFAULT_P99_MS,
-    p99 === null ? DEFAULT_P99_MS : significant(2000 * p99, 2),
-  );
+  const p99s = peaks.flatMap(({ metrics }) => read(metrics).value('latency.service.p99') ?? []);
+  const limit = Math.max(DEFAULT_P99_MS, ...p99s.map((p99) => significant(2000 * p99, 2)));
   return [
     { text: `latency.p99 < ${limit}ms`, origin: 'default', isAboutFailure: false },
     ...stated,

@@ -29,13 +29,15 @@ export interface Choice {
   /** 0 keeps the scenario's pooling. */
   readonly poolSize: number;
   readonly commit: CommitLevel;
+  /** Present if the standbys get an HA manager although `slo` does not ask for one. */
+  readonly failover?: true;
 }
 
 /**
  * - `winner`: the cheapest candidate that passed the confirmation run;
  * - `passed`: met the requirements in its runs, but costs at least as much;
  * - `failed`: missed a requirement in a simulation;
- * - `pruned`: a bound shows that it must miss a requirement;
+ * - `pruned`: a bound, or the run of equivalent hardware, shows that it must miss a requirement;
  * - `costlier`: not simulated, because its fixed charges rule it out;
  * - `unavailable`: cannot be bought, has no price, or does not fit the scenario;
  * - `undecided`: the search gave up before it reached a verdict.
@@ -69,15 +71,32 @@ export interface FailureFigures {
   readonly isShared: boolean;
 }
 
+/**
+ * Why a candidate is not recommended:
+ *
+ * - `margin`: it misses a requirement with a slower CPU and the later data, or is predicted to;
+ * - `noise`: its margin is within the differences between seeds;
+ * - `burstable`: it needs more than its baseline share of the CPU;
+ * - `disk`: its disk is full before the end of `growth_days`.
+ */
+export interface Objection {
+  readonly kind: 'margin' | 'noise' | 'burstable' | 'disk';
+  readonly text: string;
+  /** The checks that it missed, which `text` quotes. */
+  readonly missed: readonly ComparisonResult[];
+}
+
 export interface SizedCandidate {
   readonly label: string;
   readonly choice: Choice;
   readonly status: Status;
   /** Why it did not win; null for the winner. */
   readonly reason: string | null;
+  /** Null if it is recommended, misses the requirements, or costs too much to be considered. */
+  readonly objection: Objection | null;
   /** The charges that do not depend on the load, in US dollars per month; null if unknown. */
   readonly fixedMonthly: number | null;
-  /** The longest run that it had, which `load` comes from. */
+  /** The longest run that it had. `load` has the highest figures of its peaks. */
   readonly run: 'screening' | 'confirmation' | null;
   readonly load: LoadFigures | null;
   readonly failure: FailureFigures | null;
@@ -85,7 +104,21 @@ export interface SizedCandidate {
   readonly checks: readonly ComparisonResult[];
 }
 
+/** What the runs that confirmed a candidate have covered. */
+export interface Confirmation {
+  readonly seeds: readonly number[];
+  /** Whether the whole scenario ran, beside the runs at its peaks. */
+  readonly hasWholeScenario: boolean;
+  /** The measured share of a checkpoint cycle, from 0 to 1; 1 if nothing is written. */
+  readonly cycleShare: number;
+  /** The vacuums that completed in the runs of those cycles. */
+  readonly vacuums: number;
+  /** The checks whose margin is within the noise, each with its results on several seeds. */
+  readonly withinNoise: readonly (readonly ComparisonResult[])[];
+}
+
 export interface Winner extends SizedCandidate {
+  readonly confirmation: Confirmation;
   /** What to buy and how to configure it, one line each. */
   readonly shoppingList: readonly string[];
   readonly bill: readonly BillItem[];
@@ -101,8 +134,30 @@ export interface Winner extends SizedCandidate {
   };
   /** The measured ratios of simulated to real CPU-bound throughput for such hardware. */
   readonly cpuError: ErrorRange;
-  /** The values of a self-contained scenario that repeats the confirmation run. */
+  /** The values of a self-contained scenario: the whole one, with this configuration. */
   readonly scenario: Readonly<Record<string, unknown>>;
+}
+
+/** The cheapest candidate that also meets the requirements under worse conditions. */
+export interface Recommendation extends Winner {
+  /** Its index in `candidates`. */
+  readonly index: number;
+  /** The worse conditions, and the results under them. */
+  readonly margin: {
+    /** The factor on all CPU times: the bad end of `cpuError`. */
+    readonly cpuSlowdown: number;
+    /** The days of growth that it allows for; 0 if no candidate allows for `growth_days`. */
+    readonly growthDays: number;
+    /** The bytes by which the simulated tables were larger than today. */
+    readonly addedBytes: number;
+    readonly load: LoadFigures;
+    readonly checks: readonly ComparisonResult[];
+  };
+  /** The reason for a burstable instance type, with its baseline CPU utilization; else null. */
+  readonly burstable: {
+    readonly reason: 'under-baseline' | 'listed';
+    readonly baseline: number;
+  } | null;
 }
 
 export interface Requirement {
@@ -121,7 +176,10 @@ export interface Sizing extends Readonly<Warned> {
   readonly requirements: readonly Requirement[];
   /** The scenario as written, in a screening run. */
   readonly current: LoadFigures;
+  /** The cheapest candidate that meets the requirements. */
   readonly winner: Winner | null;
+  /** It may be the same candidate as `winner`. Null if no candidate has such a margin. */
+  readonly recommended: Recommendation | null;
   /** Without a winner: the simulated candidate that came closest. */
   readonly nearestMiss: SizedCandidate | null;
   /** Indexes into `candidates`: the nearest in cost, and the best of each storage kind. */
@@ -138,6 +196,10 @@ export interface Sizing extends Readonly<Warned> {
     readonly simulated: number;
     readonly confirmed: number;
     readonly failureRuns: number;
+    /** The candidates that ran with a slower CPU. */
+    readonly marginRuns: number;
+    /** The peaks of the load, at each of which every simulated candidate ran. */
+    readonly peaks: number;
   };
   /** Simulated seconds per run, including the warm-up. */
   readonly seconds: { readonly screening: number; readonly confirmation: number };

@@ -1,18 +1,27 @@
-/** Finds the cheapest configuration of a scenario that meets its `slo`. */
+/** Finds the cheapest configuration that meets a scenario's `slo`, and the one to recommend. */
 import { toSeconds } from '../../kernel/time.ts';
 import { warningFields } from '../../measure/warnings.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Simulator } from '../simulator.ts';
-import { candidatesOf } from './candidate.ts';
+import { type Candidate, candidatesOf } from './candidate.ts';
 import { STANDARD_FAILURE } from './failure.ts';
-import { loadFigures } from './judge.ts';
+import { sampleFrontier } from './frontier.ts';
+import { loadFigures, undecidedOf } from './judge.ts';
 import { CannotSize, planSearch } from './plan.ts';
-import { SUSTAINED } from './requirements.ts';
+import { type Advice, recommend } from './recommend.ts';
 import type { Sizing, Status } from './result.ts';
-import { Search } from './search.ts';
+import { cheapestOf, searchCheapest } from './search.ts';
 import { choicesOf } from './space.ts';
-import { frontierOf, nearestMissOf, runnersUpOf, sizedCandidate, winnerOf } from './summary.ts';
-import { searchWarnings, winnerWarnings } from './warnings.ts';
+import {
+  frontierIndexes,
+  nearestMissOf,
+  recommendationOf,
+  runnersUpOf,
+  sizedCandidate,
+  winnerOf,
+} from './summary.ts';
+import { Trials } from './trials.ts';
+import { adviceWarnings, searchWarnings, winnerWarnings } from './warnings.ts';
 
 const MOST_CANDIDATES = 5000;
 
@@ -39,32 +48,47 @@ export async function findSize(
     throw new CannotSize([run.locate({ path: ['size'], why, atKey: true })]);
   }
   onStep('pricing');
-  const search = new Search(plan, await candidatesOf(plan, choices), onStep);
-  await (exhaustive ? search.exhaust() : search.search());
-  return resultOf(run, search, exhaustive);
+  const trials = new Trials(plan, await candidatesOf(plan, choices), exhaustive, onStep);
+  await searchCheapest(trials);
+  if (!cheapestOf(trials)) return resultOf(run, trials, null);
+  const advice = await recommend(trials);
+  const lead = advice.candidate ?? cheapestOf(trials)!;
+  await sampleFrontier(trials, lead);
+  return resultOf(run, trials, advice);
 }
 
-function resultOf({ scenario, variant }: Run, search: Search, isExhaustive: boolean): Sizing {
-  const { plan, best } = search;
-  const candidates = search.candidates.map((each) => sizedCandidate(search, each));
-  const winner = best ? winnerOf(search, best, scenario.name) : null;
-  const nearestMiss = best ? null : nearestMissOf(candidates);
-  const center = candidates.find(({ status }) => status === 'winner') ?? nearestMiss;
-  const implied = [...plan.implied.map(({ text }) => text), SUSTAINED];
+async function resultOf(
+  { scenario, variant }: Run,
+  trials: Trials,
+  advice: Advice | null,
+): Promise<Sizing> {
+  const { plan, isExhaustive } = trials;
+  const best = advice ? cheapestOf(trials) : undefined;
+  const candidates = trials.candidates.map((each) => sizedCandidate(trials, each, each === best));
+  const sizedOf = (each: Candidate) => candidates[trials.candidates.indexOf(each)]!;
+  const describe = (each: Candidate) => winnerOf(trials, each, sizedOf(each), scenario.name);
+  const winner = best ? await describe(best) : null;
+  const advised = advice?.candidate;
+  const recommended = advised ? recommendationOf(trials, advice, await describe(advised)) : null;
+  const lead = advised ?? best;
+  const isUndecided = candidates.some(({ checks }) => undecidedOf(checks).length > 0);
+  const nearestMiss = best || isUndecided ? null : nearestMissOf(candidates);
+  const center = lead ? sizedOf(lead) : nearestMiss;
   const having = (status: Status) => candidates.filter((each) => each.status === status).length;
   const ran = (kind: 'screened' | 'confirmed' | 'failure') =>
-    search.candidates.filter((each) => each[kind]).length;
+    trials.candidates.filter((each) => each[kind]).length;
   return {
     scenario: scenario.name,
     variant,
     seed: plan.seed,
     isExhaustive,
     requirements: plan.requirements,
-    current: loadFigures(plan.baseline),
+    current: loadFigures(plan.peaks.map(({ baseline }) => baseline)),
     winner,
+    recommended,
     nearestMiss,
     runnersUp: center ? runnersUpOf(candidates, center) : [],
-    frontier: frontierOf(candidates, implied),
+    frontier: frontierIndexes(trials, candidates, [best, advised]),
     candidates,
     counts: {
       candidates: candidates.length,
@@ -74,15 +98,18 @@ function resultOf({ scenario, variant }: Run, search: Search, isExhaustive: bool
       simulated: ran('screened'),
       confirmed: ran('confirmed'),
       failureRuns: ran('failure'),
+      marginRuns: advice?.tried ?? 0,
+      peaks: plan.peaks.length,
     },
     seconds: {
-      screening: toSeconds(plan.screening.scenario.duration),
-      confirmation: toSeconds(plan.confirmation.scenario.duration),
+      screening: toSeconds(plan.peaks[0]!.screening.scenario.duration),
+      confirmation: toSeconds((lead?.confirmed?.[0]?.run ?? plan.whole).scenario.duration),
     },
     failure: plan.hasFaults ? 'the scenario’s faults' : STANDARD_FAILURE,
     ...warningFields([
       ...searchWarnings(plan, candidates),
-      ...(winner ? winnerWarnings(plan, winner, best!, candidates) : []),
+      ...(winner ? adviceWarnings(plan, advice!, winner) : []),
+      ...(lead ? winnerWarnings(plan, recommended ?? winner!, lead) : []),
     ]),
   };
 }

@@ -2,6 +2,7 @@
 import { findDisk } from '../../hardware/presets/disks.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { GIB, MIB } from '../../hardware/sizes.ts';
+import type { Machine } from '../../scenario/model.ts';
 import { instancesMatching, type SizeSection } from '../../scenario/schema/size.ts';
 import type { Current } from './current.ts';
 import { GROWTH_DAYS } from './growth.ts';
@@ -209,6 +210,12 @@ function disksOf(
 /** The space that the data and a full pg_wal need today. */
 export function neededBytes({ dataBytes, primary }: Current): number {
   return dataBytes + primary.settings.max_wal_size;
+}
+
+/** Returns the days until a choice's disk is full; null if the data or the disk does not fill. */
+export function daysUntilFull(current: Current, choice: Choice, { disk }: Machine): number | null {
+  if (!hasDisk(choice.storage) || current.bytesPerDay === 0) return null;
+  return Math.floor((disk.sizeBytes - neededBytes(current)) / current.bytesPerDay);
 }
 
 /**

@@ -2,51 +2,60 @@
 import type { ComparisonResult } from '../../measure/result.ts';
 import { errorOf } from '../../run/confidence.ts';
 import { bottleneck } from '../utilization.ts';
-import { type Candidate, machineOf, topologyOf } from './candidate.ts';
+import { type Candidate, machineOf } from './candidate.ts';
 import { labelOf, shoppingList, winnerScenario } from './describe.ts';
+import { frontierOf, p99Noise } from './frontier.ts';
 import {
-  confirmationResults,
   failureResults,
   impliedResults,
   loadFigures,
+  marginResults,
+  missedOf,
   screeningResults,
 } from './judge.ts';
+import { deriveChoice } from './plan.ts';
+import { type Advice, burstableOf, cpuSlowdown } from './recommend.ts';
 import { worstShortfall } from './requirements.ts';
-import type { FailureFigures, SizedCandidate, Status, Winner } from './result.ts';
-import type { Search } from './search.ts';
-import { hasDisk, neededBytes } from './space.ts';
+import type { FailureFigures, Recommendation, SizedCandidate, Status, Winner } from './result.ts';
+import { daysUntilFull } from './space.ts';
+import type { Trials } from './trials.ts';
 
 const RUNNERS_UP_PER_SIDE = 3;
-/** Latencies and downtimes that differ by less than this factor count as equal on the frontier. */
-const SAME = 1.1;
 
-export function sizedCandidate(search: Search, candidate: Candidate): SizedCandidate {
+export function sizedCandidate(
+  trials: Trials,
+  candidate: Candidate,
+  isCheapest: boolean,
+): SizedCandidate {
   const { choice, screened, confirmed } = candidate;
-  const result = confirmed?.result ?? screened;
-  const status = statusOf(search, candidate);
+  const longest = confirmed ?? screened;
+  const status = isCheapest ? 'winner' : statusOf(trials, candidate);
   const reasons: Partial<Record<Status, string>> = {
     passed: 'meets the requirements, but is not cheaper',
     costlier: 'its fixed charges alone are at least the winner’s bill',
   };
+  const load = longest ? loadFigures(longest) : null;
+  // A run of a varying load averages its peaks away.
+  const { cpu, disk } = trials.plan.isVarying && screened ? loadFigures(screened) : (load ?? {});
   return {
-    label: labelOf(choice, search.plan.current),
+    label: labelOf(choice, trials.plan.current),
     choice,
     status,
     reason: reasons[status] ?? reasonOf(candidate),
+    objection: (status !== 'failed' && status !== 'pruned' && candidate.objection) || null,
     fixedMonthly: candidate.fixed,
     run: confirmed ? 'confirmation' : screened ? 'screening' : null,
-    load: result ? loadFigures(result) : null,
-    failure: failureOf(search, candidate),
-    checks: checksOf(search, candidate),
+    load: load && { ...load, cpu: cpu!, disk: disk! },
+    failure: failureOf(trials, candidate),
+    checks: checksOf(trials, candidate),
   };
 }
 
 /** A near miss that was too expensive for a longer run counts as failed. */
-function statusOf(search: Search, candidate: Candidate): Status {
-  if (candidate === search.best) return 'winner';
+function statusOf({ plan }: Trials, candidate: Candidate): Status {
   if (candidate.status !== null) return candidate.status;
   if (!candidate.screened) return 'costlier';
-  candidate.missed = screeningResults(search.plan, candidate.screened).filter((c) => !c.holds);
+  candidate.missed = missedOf(screeningResults(plan, candidate.screened));
   return candidate.missed.length > 0 ? 'failed' : 'passed';
 }
 
@@ -55,50 +64,79 @@ function reasonOf({ reason, missed }: Candidate): string | null {
   return `${reason ?? 'misses'} ${missed.map(({ text }) => text).join(' and ')}`;
 }
 
-function checksOf({ plan }: Search, candidate: Candidate): ComparisonResult[] {
-  const { screened, confirmed, failure, missed } = candidate;
+function checksOf({ plan }: Trials, candidate: Candidate): ComparisonResult[] {
+  const { screened, checks = [], failure, missed } = candidate;
   const all = [
     ...(screened ? screeningResults(plan, screened) : []),
-    ...(confirmed ? confirmationResults(plan, confirmed.result) : []),
-    ...(failure ? failureResults(plan, failure) : []),
-    ...(screened ? impliedResults(plan, candidate.run!, screened) : []),
+    ...(failure ? failureResults(plan, failure.result) : []),
+    ...checks,
+    ...(screened ? impliedResults(plan, screened) : []),
     ...missed,
   ];
   return [...new Map(all.map((check) => [check.text, check])).values()];
 }
 
-function failureOf({ pilots, plan }: Search, candidate: Candidate): FailureFigures | null {
-  const shared = candidate.run ? pilots.get(topologyOf(candidate))?.failure : undefined;
-  const metrics = (candidate.failure ?? shared)?.metrics;
+function failureOf(trials: Trials, candidate: Candidate): FailureFigures | null {
+  const shared = candidate.run && trials.relativesOf(candidate).findLast((each) => each.failure);
+  const metrics = (candidate.failure ?? shared?.failure)?.result.metrics;
   if (!metrics) return null;
+  const hasWriters = trials.plan.current.writers.length > 0;
   return {
     lostCommits: metrics['commits.lost'] ?? null,
-    downtime: metrics[plan.current.writers.length > 0 ? 'outage.write' : 'outage.read'] ?? null,
+    downtime: metrics[hasWriters ? 'outage.write' : 'outage.read'] ?? null,
     isShared: !candidate.failure,
   };
 }
 
-export function winnerOf(search: Search, best: Candidate, name: string): Winner {
-  const { current } = search.plan;
-  const { run, result } = best.confirmed!;
-  const sized = sizedCandidate(search, best);
-  // With faults or a varying load, the screening run at the peak is the busier one.
-  const [busiest] = [bottleneck(run, result), bottleneck(best.run!, best.screened!)]
-    .slice(0, search.plan.hasFaults || search.plan.isVarying ? 2 : 1)
-    .flatMap((each) => each ?? [])
+/** Describes a confirmed candidate in full. `name` is that of the scenario. */
+export async function winnerOf(
+  { plan }: Trials,
+  candidate: Candidate,
+  sized: SizedCandidate,
+  name: string,
+): Promise<Winner> {
+  const { current } = plan;
+  const { choice, confirmed, screened } = candidate;
+  const { run, result } = confirmed![0]!;
+  // With faults or a varying load, the screening runs at the peaks are the busier ones.
+  const [busiest] = [...confirmed!, ...(plan.hasFaults || plan.isVarying ? screened! : [])]
+    .flatMap((each) => bottleneck(each.run, each.result) ?? [])
     .sort((a, b) => b.utilization - a.utilization);
   const machine = machineOf(run, current.primary.name);
   const { dataBytes: bytes, bytesPerDay } = current;
-  const free = machine.disk.sizeBytes - neededBytes(current);
-  const fills = hasDisk(best.choice.storage) && bytesPerDay > 0;
+  const whole = await deriveChoice(plan, plan.whole, choice);
   return {
     ...sized,
-    shoppingList: shoppingList(best.choice, run, current),
+    shoppingList: shoppingList(choice, run, current),
     bill: result.bill ?? [],
     busiest: busiest ? { resource: busiest.name, utilization: busiest.utilization } : null,
-    data: { bytes, bytesPerDay, daysUntilFull: fills ? Math.floor(free / bytesPerDay) : null },
+    data: { bytes, bytesPerDay, daysUntilFull: daysUntilFull(current, choice, machine) },
     cpuError: errorOf(machine),
-    scenario: winnerScenario(run, result, name, sized.label),
+    confirmation: candidate.confirmation!,
+    scenario: winnerScenario(whole.ok ? whole.run : run, result, name, sized.label),
+  };
+}
+
+/** Adds the evidence of its margin to the description of the advised candidate. */
+export function recommendationOf(
+  trials: Trials,
+  advice: Advice,
+  described: Winner,
+): Recommendation {
+  const { plan, candidates } = trials;
+  const candidate = advice.candidate!;
+  const runs = advice.runs.get(candidate)!;
+  return {
+    ...described,
+    index: candidates.indexOf(candidate),
+    margin: {
+      cpuSlowdown: cpuSlowdown(plan, candidate.run!),
+      growthDays: advice.growth.days,
+      addedBytes: Math.round(advice.growth.tables.reduce((sum, each) => sum + each.addedBytes, 0)),
+      load: loadFigures(runs),
+      checks: marginResults(plan, runs),
+    },
+    burstable: burstableOf(plan, candidate),
   };
 }
 
@@ -118,10 +156,11 @@ export function nearestMissOf(all: readonly SizedCandidate[]): SizedCandidate | 
 /** The losers nearest in cost on each side, and the cheapest that passed of each storage kind. */
 export function runnersUpOf(all: readonly SizedCandidate[], center: SizedCandidate): number[] {
   const others = all
-    .filter((each) => each !== center && ['passed', 'failed', 'pruned'].includes(each.status))
+    .filter((each) => each !== center && each.status !== 'winner')
+    .filter(({ status, objection }) => objection || ['passed', 'failed', 'pruned'].includes(status))
     .sort((a, b) => costOf(a) - costOf(b));
   const cheaper = others.filter(
-    (each) => costOf(each) < costOf(center) && each.status !== 'passed',
+    (each) => costOf(each) < costOf(center) && (each.status !== 'passed' || each.objection),
   );
   const costlier = others.filter((each) => !cheaper.includes(each) && each.load !== null);
   const passed = others.filter(({ status }) => status === 'passed');
@@ -135,21 +174,23 @@ export function runnersUpOf(all: readonly SizedCandidate[], center: SizedCandida
   return others.filter((each) => chosen.has(each)).map((each) => all.indexOf(each));
 }
 
-/**
- * Returns the candidates that carry the load and are clearly better than every cheaper one in
- * latency, loss or downtime. The winner is always among them.
- */
-export function frontierOf(all: readonly SizedCandidate[], implied: readonly string[]): number[] {
-  const carries = ({ load, checks }: SizedCandidate) =>
-    load?.monthly != null && checks.every(({ text, holds }) => holds || !implied.includes(text));
-  const figures = ({ load, failure }: SizedCandidate) =>
-    [load!.latencyP99, failure?.lostCommits, failure?.downtime].map((x) => x ?? Number.MAX_VALUE);
-  const covers = (cheaper: SizedCandidate, each: SizedCandidate) =>
-    figures(cheaper).every((value, index) => value <= SAME * figures(each)[index]!);
-  const frontier: SizedCandidate[] = [];
-  for (const each of all.filter(carries).sort((a, b) => costOf(a) - costOf(b))) {
-    if (each.status === 'winner' || !frontier.some((cheaper) => covers(cheaper, each)))
-      frontier.push(each);
-  }
-  return frontier.map((each) => all.indexOf(each));
+/** Returns the frontier among the candidates that carry the load. Those in `kept` are on it. */
+export function frontierIndexes(
+  trials: Trials,
+  all: readonly SizedCandidate[],
+  kept: readonly (Candidate | undefined)[],
+): number[] {
+  const { plan, candidates } = trials;
+  const implied = plan.requirements.filter(({ origin }) => origin === 'implied');
+  const points = all.flatMap((sized, index) => {
+    const candidate = candidates[index]!;
+    const isOverloaded = missedOf(sized.checks).some(({ text }) =>
+      implied.some((each) => each.text === text),
+    );
+    if (isOverloaded || sized.load?.monthly == null) return [];
+    const screenedP99 = loadFigures(candidate.screened!).latencyP99;
+    const noise = p99Noise(candidate.screened!);
+    return [{ sized, screenedP99, noise, isKept: kept.includes(candidate) }];
+  });
+  return frontierOf(points).map(({ sized }) => all.indexOf(sized));
 }

@@ -1,14 +1,17 @@
 /** Says what limits the trust in a search's result, and what the winner gives up. */
 import { findDisk } from '../../hardware/presets/disks.ts';
-import { formatPercent, formatPercentDown } from '../../kernel/format.ts';
+import { formatBytes, formatPercent } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { type Candidate, machineOf } from './candidate.ts';
 import { standbysText } from './describe.ts';
+import { growingByRange } from './grown-data.ts';
 import { GROWTH_DAYS } from './growth.ts';
+import { undecidedOf } from './judge.ts';
 import type { Plan } from './plan.ts';
+import { type Advice, conditionsText, MOST_MARGIN_RUNS } from './recommend.ts';
 import { isOpenLoop } from './requirements.ts';
 import type { SizedCandidate, Winner } from './result.ts';
 import { MOST_CONFIRMATIONS } from './search.ts';
@@ -21,6 +24,9 @@ const SEPARATED_PEAK = 1 / 3;
 export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warning[] {
   const { current, requirements } = plan;
   const undecided = all.filter(({ status }) => status === 'undecided').length;
+  const [unknown] = all.flatMap(({ status, checks }) =>
+    status === 'undecided' ? undecidedOf(checks) : [],
+  );
   const byDefault = requirements.find(({ origin }) => origin === 'default');
   return [
     ...warnIf(
@@ -30,7 +36,13 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
         "own with --slo 'latency.p99 < 20ms' or under `slo`",
     ),
     ...warnIf(
-      undecided,
+      unknown,
+      { code: 'undecided' },
+      `${unknown?.text} is undecided, because ${unknown?.reason}; give the clients a load ` +
+        'within the measured time, or remove the check',
+    ),
+    ...warnIf(
+      undecided && !unknown,
       { code: 'undecided' },
       `the search stopped after ${MOST_CONFIRMATIONS} confirmation runs with ${undecided} ` +
         'candidates undecided; narrow the `size` section or use --exhaustive',
@@ -44,8 +56,8 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
     ...warnIf(
       plan.isShortened,
       { code: 'model-limit' },
-      'the scenario is too long to run for each contender, so the confirmation run and the ' +
-        'written scenario are a window at its peak load, and usage is billed at that load',
+      'the scenario is too long to run for each contender, so they are confirmed only at the ' +
+        'peaks of its load, and usage is billed at the peak with the most transactions',
     ),
     ...warnIf(
       current.machine.profile.hasOwnCosts,
@@ -55,21 +67,73 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
   ];
 }
 
-export function winnerWarnings(
-  plan: Plan,
-  winner: Winner,
-  { confirmed }: Candidate,
-  all: readonly SizedCandidate[],
-): Warning[] {
-  const { run, result } = confirmed!;
+/** Says what the recommendation lacks. `winner` is the cheapest candidate that passed. */
+export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warning[] {
+  const days = plan.section?.growth_days ?? GROWTH_DAYS;
+  const { dataBytes, bytesPerDay } = plan.current;
+  const ranged = growingByRange(plan.current);
+  const later = formatBytes(dataBytes + days * bytesPerDay);
+  return [
+    ...winner.confirmation.withinNoise.map((results): Warning => {
+      const { text: check } = results[0]!;
+      const held = results.filter(({ holds }) => holds).length;
+      const text =
+        `the margin of ${winner.label} on ${check} is within the noise: it holds with ${held} ` +
+        `of ${results.length} seeds, and another seed may miss it`;
+      return { code: 'within-noise', check, text };
+    }),
+    ...warnIf(
+      !advice.candidate,
+      { code: 'thin-margin', cpu: winner.load!.cpu },
+      'no candidate has a safe margin, so a real server may miss the requirements ' +
+        `${conditionsText(winner.cpuError.high, 0)}, which is within the model’s error. List ` +
+        'larger hardware under `size`, relax `slo`, or run `pgherd calibrate`',
+    ),
+    ...warnIf(
+      advice.candidate && advice.growth.days < days,
+      { code: 'outgrown', days },
+      `no candidate was found that still meets the requirements after ${days} days, when the ` +
+        `data has grown from ${formatBytes(dataBytes)} to ${later}, so the recommendation is for ` +
+        'today’s data. Look for statements that read ever more rows, or lower size.growth_days',
+    ),
+    ...warnIf(
+      advice.growthProblem,
+      { code: 'model-limit' },
+      `the recommendation has no memory for growth, because the tables could not be made as ` +
+        `large as after ${days} days (${advice.growthProblem})`,
+    ),
+    ...warnIf(
+      days > 0 && ranged.length > 0,
+      { code: 'model-limit' },
+      `the margin was tested with today’s size of ${ranged.join(', ')}, because new rows go to ` +
+        'new partitions; allow more memory if statements also read the old ones',
+    ),
+    ...warnIf(
+      advice.gaveUp,
+      { code: 'undecided' },
+      `the margin of only ${MOST_MARGIN_RUNS} candidates was tested, so a cheaper one may have ` +
+        'enough; narrow the `size` section or use --exhaustive',
+    ),
+  ];
+}
+
+/** Says what the written candidate gives up, and what its run warned of. */
+export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candidate): Warning[] {
+  const { run, result } = confirmed![0]!;
   const { choice, load } = winner;
   const { instance, disk, memoryBytes } = machineOf(run, plan.current.primary.name);
   const isSeparated = choice.storage === 'aurora' || choice.storage === 'neon';
   const isEphemeral =
     instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
   return [
+    ...warnIf(
+      winner.confirmation.cycleShare < 1,
+      { code: 'unconfirmed' },
+      'a whole checkpoint cycle would take too long to simulate, so the confirmation measured ' +
+        `${formatPercent(winner.confirmation.cycleShare)} of one from a steady start, and may ` +
+        'have missed its slowest moments; run the written scenario for longer to see them',
+    ),
     ...tradeOffs(plan, winner),
-    ...marginWarning(winner, all),
     ...warnIf(
       isSeparated,
       { code: 'model-limit' },
@@ -92,8 +156,8 @@ export function winnerWarnings(
     ...warnIf(
       choice.instance !== null && memoryBytes < plan.current.machine.memoryBytes / 2,
       { code: 'trade-off' },
-      'the winner has much less memory than the scenario; only the statements in the workload ' +
-        'were considered, so allow for reports, maintenance and a growing working set',
+      'this configuration has much less memory than the scenario; only the statements in the ' +
+        'workload were considered, so allow for reports and maintenance',
     ),
     ...growthWarning(plan, winner),
     ...trafficWarning(plan, run, result),
@@ -119,7 +183,7 @@ function growthWarning(
   return warnIf(
     days !== null && days < (section?.growth_days ?? GROWTH_DAYS),
     { code: 'disk-full', server: current.primary.name },
-    `the winner’s disk is full in about ${days} days at this load; set size.growth_days to ` +
+    `the disk is full in about ${days} days at this load; set size.growth_days to ` +
       'require a disk that lasts',
   );
 }
@@ -133,7 +197,7 @@ function runWarnings({ current }: Plan, result: RunResult): Warning[] {
     ...warnIf(
       added.length < result.warnings.length,
       { code: 'scenario-warnings' },
-      'the scenario’s own warnings apply to the winner too; `pgherd check` lists them',
+      'the scenario’s own warnings apply to the written scenario too; `pgherd check` lists them',
     ),
   ];
 }
@@ -145,33 +209,18 @@ function tradeOffs({ current }: Plan, { choice }: Winner): Warning[] {
     ...warnIf(
       choice.replicas < current.replicas,
       { code: 'trade-off' },
-      `the winner has ${standbysText(choice.replicas)}, where the scenario has ${current.replicas}`,
+      `this configuration has ${standbysText(choice.replicas)}, where the scenario has ` +
+        `${current.replicas}`,
     ),
     ...warnIf(
       isComparable && rank(choice.commit) < rank(current.commit),
       { code: 'trade-off' },
-      `the winner’s commit level, ${choice.commit}, is weaker than ${current.commit}`,
+      `the commit level, ${choice.commit}, is weaker than ${current.commit}`,
     ),
     ...warnIf(
       choice.storage === 'local' && current.storage !== 'local',
       { code: 'trade-off' },
-      'the winner is self-managed, and its price does not include operating the database',
+      'this configuration is self-managed, and its price does not include operating the database',
     ),
   ];
-}
-
-/** A real server is as slow as `1 / high` of the simulated one, so its CPU is that much busier. */
-function marginWarning({ load, cpuError }: Winner, all: readonly SizedCandidate[]): Warning[] {
-  const isWithinError = (cpu: number) => cpu * cpuError.high >= 1;
-  if (!isWithinError(load!.cpu)) return [];
-  const [safer] = all
-    .filter((each) => each.status === 'passed' && !isWithinError(each.load!.cpu))
-    .sort((a, b) => a.load!.monthly! - b.load!.monthly!);
-  const limit = formatPercentDown(1 / cpuError.high);
-  const text =
-    `the winner’s margin is inside the model’s error: at ${formatPercent(load!.cpu)} CPU, a real ` +
-    'server could be saturated. ' +
-    (safer ? `${safer.label} has enough margin. ` : '') +
-    `Set size.max_utilization to ${limit} to require such a margin, or run \`pgherd calibrate\``;
-  return [{ code: 'thin-margin', cpu: load!.cpu, text }];
 }

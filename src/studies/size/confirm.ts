@@ -1,0 +1,193 @@
+/**
+ * Confirms screened candidates. Each runs a checkpoint cycle at every peak with another seed. The
+ * whole scenario and further seeds run only where they could change the verdict or the bill.
+ */
+import { toSeconds } from '../../kernel/time.ts';
+import { read } from '../../measure/reading.ts';
+import type { ComparisonResult } from '../../measure/result.ts';
+import {
+  CONFIRMATION_WORK,
+  confirmationChanges,
+  coverageOf,
+  isWithinNoise,
+  marginOf,
+  otherSeeds,
+} from '../confirmation.ts';
+import type { Derived } from '../simulator.ts';
+import { type Candidate, decide, fail, type Trial, USAGE } from './candidate.ts';
+import {
+  cycleResults,
+  failureResults,
+  missedOf,
+  screeningResults,
+  undecidedOf,
+  wholeResults,
+  withObserved,
+} from './judge.ts';
+import { deriveChoice, type Plan } from './plan.ts';
+import { isSteady, worstShortfall } from './requirements.ts';
+import { NEAR_MISS, type Trials } from './trials.ts';
+
+/** A cycle may cost this many screening runs, or `LEAST_WORK` CPU seconds if that is more. */
+const CYCLE_FACTOR = 2;
+const LEAST_WORK = 1;
+/** Usage charges above this share of the bill are taken from a run of the whole scenario. */
+const NOTICEABLE_USAGE = 0.02;
+
+type Checks = readonly ComparisonResult[];
+
+/** The results of the same runs with several seeds, each with the same checks first. */
+interface Series {
+  readonly seeds: readonly number[];
+  readonly checks: readonly Checks[];
+}
+
+/** Gives the undecided ones of `candidates` their remaining runs, and decides about each. */
+export async function confirm(trials: Trials, candidates: readonly Candidate[]): Promise<void> {
+  const { plan } = trials;
+  const open = () => candidates.filter(({ status }) => status === null);
+  const [second] = otherSeeds(plan.seed);
+  if (plan.hasFaults || trials.needsFailure) await trials.runFailures(open());
+  const cycles = await trials.runEach('confirming', open(), (each) => cyclesOf(plan, each), second);
+  const series = new Map<Candidate, Series[]>();
+  for (const [candidate, runs] of cycles) {
+    const own = await withSeeds(trials, runs, (each) => cycleResults(plan, each));
+    series.set(candidate, [own]);
+    candidate.confirmed ??= runs;
+    fail(candidate, missedByMost(own));
+  }
+  const needed = open().filter((each) => !plan.hasFaults && needsWhole(plan, each, series));
+  const wholes = await trials.runEach('running the whole scenario', needed, async ({ choice }) => [
+    await deriveChoice(plan, plan.whole, choice),
+  ]);
+  for (const [candidate, runs] of wholes) {
+    candidate.confirmed = runs;
+    fail(candidate, missedOf(wholeResults(plan, runs[0]!, candidate.screened)));
+  }
+  for (const candidate of open()) {
+    const { confirmed, screened, failure } = candidate;
+    const own = series.get(candidate)!;
+    if (plan.hasFaults || wholes.has(candidate)) {
+      const judge = ([whole]: readonly Trial[]) => wholeResults(plan, whole!, screened);
+      own.push(await withSeeds(trials, confirmed!, judge, plan.hasFaults));
+    }
+    if (!plan.hasFaults && trials.needsFailure) {
+      const judge = ([each]: readonly Trial[]) => failureResults(plan, each!.result);
+      own.push(await withSeeds(trials, [failure!], judge, true));
+    }
+    conclude(trials, candidate, own, cycles.get(candidate)!);
+  }
+}
+
+/** Returns a candidate's run of one checkpoint cycle at each peak. */
+async function cyclesOf(plan: Plan, { choice, screened }: Candidate): Promise<Derived[]> {
+  const runs: Derived[] = [];
+  for (const [index, { frozen, transactions }] of plan.peaks.entries()) {
+    const sample = screened![index]!;
+    const affordable = Math.max(LEAST_WORK, CYCLE_FACTOR * (sample.result.work ?? 0));
+    const options = {
+      work: Math.min(CONFIRMATION_WORK, affordable),
+      transactions: 2 * transactions,
+    };
+    const own = await deriveChoice(plan, frozen, choice);
+    const changes = own.ok ? confirmationChanges(own.run, sample, options) : {};
+    runs.push(own.ok ? await plan.simulator.derive(own.run, changes) : own);
+  }
+  return runs;
+}
+
+/** Whether the whole scenario may show something that the runs at its peaks have not. */
+function needsWhole(plan: Plan, candidate: Candidate, series: Map<Candidate, Series[]>): boolean {
+  if (plan.isShortened) return false;
+  const { screened, confirmed } = candidate;
+  const checks = [...screeningResults(plan, screened!), ...series.get(candidate)![0]!.checks[0]!];
+  const bill = read(confirmed![0]!.result.metrics, 'cost');
+  const usage = USAGE.reduce((sum, category) => sum + bill.amount(category), 0);
+  return (
+    plan.needsWhole ||
+    usage > NOTICEABLE_USAGE * candidate.fixed! ||
+    isClose(plan, checks) ||
+    plan.slo.some((check) => isSteady(check) && !checks.some(({ text }) => text === check.text))
+  );
+}
+
+/** Whether a stated check is so near its limit, on either side, that the seed may decide it. */
+function isClose({ slo }: Plan, checks: Checks): boolean {
+  return checks.some((check) => {
+    const margin = marginOf(check);
+    const isStated = slo.some(({ text }) => text === check.text);
+    return isStated && margin !== null && Math.abs(margin) < 1 - 1 / NEAR_MISS;
+  });
+}
+
+/**
+ * Judges `first`, and repeats its runs with the remaining seeds if a check is close. Runs with
+ * faults are always repeated, because the moment at which a fault strikes decides their outcome.
+ */
+async function withSeeds(
+  trials: Trials,
+  first: readonly Trial[],
+  judge: (trials: readonly Trial[]) => Checks,
+  hasFaults = false,
+): Promise<Series> {
+  const { plan } = trials;
+  const seeds = [first[0]!.result.seed];
+  const checks = [judge(first)];
+  const runs = first.map(({ run }) => run);
+  const others = [plan.seed, ...otherSeeds(plan.seed)].filter((seed) => seed !== seeds[0]);
+  for (const seed of worstShortfall(missedOf(checks[0]!)) > NEAR_MISS ? [] : others) {
+    const isOpen = checks.some((each) => isClose(plan, each) || missedOf(each).length > 0);
+    if (!isOpen && !(hasFaults && seeds.length === 1)) break;
+    checks.push(judge(await trials.simulate('trying other seeds', runs, seed)));
+    seeds.push(seed);
+  }
+  return { seeds, checks };
+}
+
+/** Returns the results of each check in all runs of a series. A violation is only in some. */
+function byCheck({ checks }: Series): ComparisonResult[][] {
+  const texts = new Set(checks.flat().map(({ text }) => text));
+  return [...texts].map((text) => checks.flat().filter((each) => each.text === text));
+}
+
+/** Returns the checks that miss with most seeds, and the invariants that any seed violates. */
+function missedByMost(series: Series): ComparisonResult[] {
+  return byCheck(series).flatMap((results) => {
+    const missed = missedOf(results);
+    return 2 * missed.length > results.length ? missed.slice(0, 1) : [];
+  });
+}
+
+function conclude(trials: Trials, candidate: Candidate, series: Series[], cycles: Trial[]): void {
+  const { plan } = trials;
+  const all = series.flatMap(byCheck).filter(([first]) => !first!.undecided);
+  const noisy = all.filter(isWithinNoise);
+  const shown = all.map((results) => results.find(({ holds }) => holds) ?? results[0]!);
+  const checks = withObserved(plan, candidate.confirmed!, [
+    ...screeningResults(plan, candidate.screened!),
+    ...shown,
+  ]);
+  candidate.checks = checks;
+  const coverage = cycles.map(coverageOf);
+  candidate.confirmation = {
+    seeds: [...new Set([plan.seed, ...series.flatMap(({ seeds }) => seeds)])].sort((a, b) => a - b),
+    hasWholeScenario: candidate.confirmed !== cycles,
+    cycleShare: Math.min(...cycles.map((each, i) => shareOf(each, coverage[i]!.cycleSeconds))),
+    vacuums: coverage.reduce((sum, { vacuums }) => sum + vacuums, 0),
+    withinNoise: [...new Map(noisy.map((results) => [results[0]!.text, results])).values()],
+  };
+  fail(candidate, [...series.flatMap(missedByMost), ...missedOf(checks)]);
+  if (candidate.status !== null) return;
+  const [unknown] = undecidedOf(checks);
+  // No hardware gives an idle group work, so the others need no runs.
+  if (unknown)
+    for (const each of trials.open) decide(each, 'undecided', `no run can judge ${unknown.text}`);
+  else if (read(candidate.confirmed![0]!.result.metrics).value('cost.monthly') === null)
+    decide(candidate, 'unavailable', 'has no known price');
+  else decide(candidate, 'passed', null);
+}
+
+/** Returns the share of a cycle of `seconds` that a run has measured; 1 if it needs none. */
+function shareOf({ run: { scenario } }: Trial, seconds: number | null): number {
+  return seconds ? Math.min(1, toSeconds(scenario.duration - scenario.warmup) / seconds) : 1;
+}

@@ -1,0 +1,129 @@
+/** Finds out what more money buys: lower latency, less loss or less downtime. */
+import { read } from '../../measure/reading.ts';
+import { type Candidate, candidatesOf, machineOf, type Trial, topologyOf } from './candidate.ts';
+import { loadFigures } from './judge.ts';
+import { latencyShare } from './predict.ts';
+import type { Choice, SizedCandidate } from './result.ts';
+import type { Trials } from './trials.ts';
+
+/** Latencies and downtimes that differ by less than this factor always count as equal. */
+const SAME = 1.1;
+/** The most candidates that run only for the frontier, with other hardware or another topology. */
+const MOST_UPGRADES = 3;
+const MOST_TOPOLOGIES = 8;
+
+/** Runs the upgrades of `lead` that promise a gain, other topologies, and one with a standby. */
+export async function sampleFrontier(trials: Trials, lead: Candidate): Promise<void> {
+  const standby = await addStandby(trials, lead);
+  const topologies = [...otherTopologies(trials, lead), ...(standby ? [standby] : [])];
+  await trials.screen([...upgradesOf(trials, lead), ...topologies]);
+  await trials.runFailures([lead, ...topologies.filter(({ status }) => status === null)]);
+}
+
+/** Returns the cheapest hardware for each step of clearly lower predicted latency. */
+function upgradesOf(trials: Trials, lead: Candidate): Candidate[] {
+  const server = trials.plan.current.primary.name;
+  const latencyOf = (trial: Trial) => loadFigures([trial]).latencyP99 ?? 0;
+  const slowest = lead.screened!.reduce((a, b) => (latencyOf(b) > latencyOf(a) ? b : a));
+  const upgrades: Candidate[] = [];
+  let best = 1;
+  for (const candidate of trials.relativesOf(lead)) {
+    if (candidate.status !== null || candidate.fixed! <= lead.fixed!) continue;
+    const share = latencyShare(slowest, candidate.run!, server);
+    if (share * SAME ** 2 > best) continue;
+    best = share;
+    upgrades.push(candidate);
+  }
+  return upgrades.slice(0, MOST_UPGRADES);
+}
+
+/** Returns, for each topology that has not carried the load, hardware that is as good as `lead`. */
+function otherTopologies(trials: Trials, lead: Candidate): Candidate[] {
+  const machine = (each: Candidate) => machineOf(each.run!, trials.plan.current.primary.name);
+  const isEnough = (each: Candidate) =>
+    machine(each).cores >= machine(lead).cores &&
+    machine(each).memoryBytes >= machine(lead).memoryBytes &&
+    (each.choice.disk === null || each.choice.disk.kind === lead.choice.disk?.kind);
+  const others = trials.open.filter((each) => topologyOf(each) !== topologyOf(lead));
+  return [...new Set(others.map(topologyOf))].slice(0, MOST_TOPOLOGIES).map((topology) => {
+    const own = others.filter((each) => topologyOf(each) === topology);
+    return own.find(isEnough) ?? own.at(-1)!;
+  });
+}
+
+/**
+ * Adds `lead` with a synchronous standby and failover to the candidates, unless some have standbys
+ * or `size.replicas` rules them out. Neon needs no standby to fail over.
+ */
+async function addStandby(trials: Trials, lead: Candidate): Promise<Candidate | undefined> {
+  const { plan, candidates } = trials;
+  const { storage, commit } = lead.choice;
+  const hasStandbys = candidates.some(({ choice }) => choice.replicas > 0);
+  const isOpen = plan.current.isOneCluster && plan.section?.replicas === undefined;
+  if (hasStandbys || !isOpen || storage === 'neon') return undefined;
+  const waits = storage === 'local' && commit !== 'off';
+  const choice: Choice = {
+    ...lead.choice,
+    replicas: 1,
+    commit: waits ? 'on' : commit,
+    failover: true,
+  };
+  const [added] = await candidatesOf(plan, [choice]);
+  if (added!.status !== null) return undefined;
+  trials.add(added!);
+  return added;
+}
+
+/** A simulated candidate with what the frontier compares. */
+export interface Point {
+  readonly sized: SizedCandidate;
+  /** The p99 of its screening runs, which are equally long for all candidates. */
+  readonly screenedP99: number | null;
+  /** The factor by which that p99 may differ from another run's by chance. */
+  readonly noise: number;
+  /** Whether it is on the frontier whatever its figures. */
+  readonly isKept: boolean;
+}
+
+/**
+ * Returns the factor that covers two standard deviations of the difference between the p99s of two
+ * such runs. The count above a p99 has a Poisson error, and the tail is taken to be a power law
+ * from p95 to p99.9, over which the count falls 50-fold.
+ */
+export function p99Noise(trials: readonly Trial[]): number {
+  const factors = trials.map(({ result }) => {
+    const latency = read(result.metrics, 'latency');
+    const [low, high] = [latency.value('p95'), latency.value('p999')];
+    if (!low || !high) return 1;
+    const error = 2 * Math.sqrt(2 / (0.01 * latency.amount('count')));
+    return (high / low) ** (error / Math.log(50));
+  });
+  return Math.max(...factors);
+}
+
+/**
+ * Returns the points that are better than every cheaper one, in order of cost. A lower latency
+ * counts only beyond the noise. Loss and downtime count only between topologies, because
+ * on other hardware they differ by the moment at which the fault strikes.
+ */
+export function frontierOf(points: readonly Point[]): Point[] {
+  const isLower = (a?: number | null, b?: number | null, factor = SAME) =>
+    typeof a === 'number' && typeof b === 'number' && a * factor < b;
+  const gains = ({ sized, screenedP99, noise }: Point, cheaper: Point) => {
+    const factor = Math.max(SAME, noise, cheaper.noise);
+    const [own, other] = [sized.failure, cheaper.sized.failure];
+    const isFaster =
+      isLower(screenedP99, cheaper.screenedP99, factor) &&
+      isLower(sized.load!.latencyP99, cheaper.sized.load!.latencyP99, factor);
+    const isSafer =
+      isLower(own?.lostCommits, other?.lostCommits) || isLower(own?.downtime, other?.downtime);
+    return isFaster || (isSafer && topologyOf(sized) !== topologyOf(cheaper.sized));
+  };
+  const byCost = points.toSorted((a, b) => a.sized.load!.monthly! - b.sized.load!.monthly!);
+  const frontier: Point[] = [];
+  for (const each of byCost)
+    if (each.isKept || frontier.every((cheaper) => gains(each, cheaper))) frontier.push(each);
+  const hasStandby = ({ sized }: Point) => sized.choice.replicas > 0;
+  const standby = frontier.some(hasStandby) ? undefined : byCost.find(hasStandby);
+  return byCost.filter((each) => each === standby || frontier.includes(each));
+}

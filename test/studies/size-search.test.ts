@@ -1,0 +1,195 @@
+/** The logic of `size`, against a closed form and against the exhaustive search. */
+import { describe, expect, test } from 'vitest';
+import { findInstance } from '../../src/hardware/presets/instances.ts';
+import { CLOUD_ERROR } from '../../src/measure/error-ranges.ts';
+import { renderSizing } from '../../src/report/terminal/sizing.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
+import { applyGrowth } from '../../src/studies/size/grown-data.ts';
+import { findSize } from '../../src/studies/size/size.ts';
+import { copyOf } from '../../src/studies/size/values.ts';
+import { loaded, ROW_BYTES, stubSimulator } from './size-stub.ts';
+
+const SERIES = '{instances: [m7g.medium, m7g.large, m7g.xlarge, m7g.2xlarge], disks: [gp3]}';
+
+const scenario = ({ clients = 'app: {rate: 100/s, run: ask}', slo, size = SERIES }) => `
+duration: 10min
+hardware: {db: {instance: m7g.2xlarge}}
+servers: {pg1: {}}
+workload:
+  schema: CREATE TABLE events (id bigint PRIMARY KEY, kind int, owner int, batch int);
+  statistics:
+    events: {rows: 1M}
+  transactions:
+    ask: SELECT 1;
+  clients: {${clients}}
+slo: [${slo}]
+${size && `size: ${size}`}`;
+
+async function search(parts, model, options = {}) {
+  const { simulator, runs } = stubSimulator(model);
+  return { runs, ...(await findSize(loaded(scenario(parts)), simulator, options)) };
+}
+
+const { speed } = loaded(scenario({ slo: 'errors == 0' })).scenario.hardware.get('db');
+/** The demand with which 100 transactions a second keep this many m7g cores busy. */
+const busy = (cores) => (cores * speed) / 100;
+const codesOf = ({ codedWarnings = [] }) => codedWarnings.map(({ code }) => code);
+const machineOf = ({ run }) => run.scenario.hardware.get('db');
+const textOf = (sizing) => renderSizing(sizing, plainStyle()).replace(/\s+/g, ' ');
+
+describe('the recommendation', () => {
+  test('has the cores for the bad end of the error range, and leads the report', async () => {
+    const sizing = await search({ slo: 'latency.p99 < 1s' }, { demands: { app: busy(1.5) } });
+    expect(sizing.winner.choice.instance).toBe('m7g.large');
+    expect(sizing.winner.objection.kind).toBe('margin');
+    const { choice, margin, scenario: written } = sizing.recommended;
+    expect(choice.instance).toBe('m7g.xlarge');
+    expect(margin.load.cpu).toBeCloseTo((1.5 * CLOUD_ERROR.high) / 4, 3);
+    expect(written.hardware.db.instance).toBe('m7g.xlarge');
+    expect(written.hardware.db.speed).toBeUndefined();
+    expect(textOf(sizing)).toMatch(/★ recommended: .*m7g\.xlarge.*cheapest that .*m7g\.large/);
+  });
+
+  test('is the cheapest candidate if that has the margin', async () => {
+    const sizing = await search({ slo: 'latency.p99 < 1s' }, { demands: { app: busy(0.3) } });
+    expect(sizing.candidates[sizing.recommended.index].status).toBe('winner');
+  });
+
+  test('is missing, with a warning, if no candidate has the margin', async () => {
+    const sizing = await search({ slo: 'latency.p99 < 1s' }, { demands: { app: busy(6) } });
+    expect(sizing.winner.choice.instance).toBe('m7g.2xlarge');
+    expect(sizing.recommended).toBeNull();
+    expect(codesOf(sizing)).toContain('thin-margin');
+  });
+
+  test('has the memory for the data after growth_days', async () => {
+    const model = { demands: { app: busy(0.01) }, rowsPerSecond: 1.5 };
+    const sizing = await search({ slo: 'latency.p99 < 4ms' }, model);
+    const bytes = (1e6 + 1.5 * 90 * 86_400) * ROW_BYTES;
+    expect(findInstance('m7g.large').memoryBytes).toBeLessThan(bytes);
+    expect(findInstance('m7g.xlarge').memoryBytes).toBeGreaterThan(bytes);
+    expect(sizing.winner.choice.instance).toBe('m7g.medium');
+    expect(sizing.recommended.choice.instance).toBe('m7g.xlarge');
+    expect(sizing.recommended.margin.addedBytes).toBeCloseTo(bytes - 1e9, -5);
+    expect(sizing.recommended.scenario.workload.statistics.events.rows).toBe('1M');
+  });
+
+  test('is for today’s data, with a warning, if the data outgrows every candidate', async () => {
+    const model = { demands: { app: busy(0.01) }, rowsPerSecond: 100 };
+    const sizing = await search({ slo: 'latency.p99 < 4ms' }, model);
+    expect(sizing.recommended.margin.growthDays).toBe(0);
+    expect(codesOf(sizing)).toContain('outgrown');
+  });
+
+  test('is burstable only under its baseline, or if the type is listed', async () => {
+    const sized = (cores, size = '') =>
+      search({ slo: 'latency.p99 < 1s', size }, { demands: { app: busy(cores) } });
+    const light = await sized(0.1);
+    expect(light.recommended.burstable.reason).toBe('under-baseline');
+    expect(light.recommended.margin.load.cpu).toBeLessThan(light.recommended.burstable.baseline);
+    expect(textOf(light)).toContain('stays under its baseline');
+    const heavy = await sized(0.45);
+    expect(heavy.winner.objection.kind).toBe('burstable');
+    expect(heavy.recommended.burstable).toBeNull();
+    const listed = await sized(0.45, '{instances: [t4g.small, m7g.large]}');
+    expect(listed.recommended.burstable.reason).toBe('listed');
+  });
+
+  test.each([
+    [0.7, 0, '30ms'],
+    [1.5, 3, '60ms'],
+    [0.01, 3, '1ms'],
+  ])('is that of the exhaustive search: %d cores, %d rows/s, %s', async (cores, rows, limit) => {
+    const sizes = ['medium', 'large', 'xlarge', '2xlarge'];
+    const instances = ['c7g', 'r7g'].flatMap((series) => sizes.map((each) => `${series}.${each}`));
+    const size = `{instances: [${instances}], disks: [gp3, io2]}`;
+    const parts = { slo: `latency.p99 < ${limit}`, size };
+    const model = { demands: { app: busy(cores) }, rowsPerSecond: rows };
+    const quick = await search(parts, model);
+    const all = await search(parts, model, { exhaustive: true });
+    expect(quick.winner.choice).toEqual(all.winner.choice);
+    expect(quick.recommended.choice).toEqual(all.recommended.choice);
+    expect(quick.runs.length).toBeLessThan(all.runs.length);
+  });
+});
+
+test('growth keeps the rows per value, except for references and categories', () => {
+  const run = loaded(scenario({ slo: 'errors == 0' }), [
+    'workload.statistics.owners={rows: 5000}',
+    'workload.statistics.events.columns=' +
+      '{kind: {distinct: 7}, owner: {distinct: 5000}, batch: {distinct: 20000}}',
+  ]);
+  const values = copyOf(run);
+  applyGrowth(values, { run }, [{ name: 'events', rows: 1e6, grownRows: 1e7 }]);
+  expect(values.workload.statistics.events).toEqual({
+    rows: 1e7,
+    columns: { kind: { distinct: 7 }, owner: { distinct: 5000 }, batch: { distinct: 200_000 } },
+  });
+});
+
+describe('peaks', () => {
+  const app = 'app: {rate: {steps: {0s: 100/s, 9min: 5/s}}, run: ask}';
+  const demands = { app: busy(0.1), batch: busy(30) };
+
+  test('the one with the most work decides, although it has few transactions', async () => {
+    const clients = `${app}, batch: {rate: {steps: {0s: 0, 9min: 10/s}}, run: ask}`;
+    const slo = 'clients.batch.queue.longest_wait < 10s, clients.app.throughput.tps > 50';
+    const sizing = await search({ clients, slo }, { demands });
+    expect(sizing.counts.peaks).toBe(2);
+    expect(sizing.winner.choice.instance).toBe('m7g.xlarge');
+    expect(sizing.winner.load.cpu).toBeCloseTo(3 / 4, 2);
+    expect(sizing.recommended.choice.instance).toBe('m7g.2xlarge');
+  });
+
+  test('a check on a group that never works is undecided', async () => {
+    const clients = `${app}, batch: {rate: {steps: {0s: 0, 1h: 10/s}}, run: ask}`;
+    const slo = 'clients.batch.queue.longest_wait < 10s';
+    const sizing = await search({ clients, slo }, { demands });
+    expect(sizing.winner).toBeNull();
+    expect(codesOf(sizing)).toContain('undecided');
+    expect(textOf(sizing)).toContain(`? ${slo}: batch did no work`);
+  });
+});
+
+describe('confirmation', () => {
+  const demands = { app: busy(0.001) };
+  const isSmallest = (run) => machineOf({ run }).cores === 1;
+
+  test('rejects a candidate that is slow only in the steady state', async () => {
+    const isSteady = (run) => run.scenario.servers.get('pg1').start.isSteady;
+    const factor = (run) => (isSmallest(run) && isSteady(run) ? 10 : 1);
+    const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands, factor });
+    expect(sizing.winner.choice.instance).toBe('m7g.large');
+    expect(sizing.winner.confirmation).toMatchObject({ cycleShare: 1, seeds: [1, 2] });
+  });
+
+  test('says when the margin is within the noise, and recommends another', async () => {
+    const factor = (run, seed) => (isSmallest(run) ? [2.4, 2.3, 2.6][seed - 1] : 1);
+    const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands, factor });
+    expect(sizing.winner.choice.instance).toBe('m7g.medium');
+    expect(sizing.codedWarnings).toContainEqual(
+      expect.objectContaining({ code: 'within-noise', check: 'latency.p99 < 5ms' }),
+    );
+    expect(sizing.recommended.choice.instance).toBe('m7g.large');
+  });
+
+  test('rejects a candidate that passes only with the first seed', async () => {
+    const factor = (run, seed) => (isSmallest(run) ? [2.4, 2.6, 2.7][seed - 1] : 1);
+    const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands, factor });
+    expect(sizing.winner.choice.instance).toBe('m7g.large');
+  });
+});
+
+test('the frontier offers a faster disk and a standby, but no idle cores', async () => {
+  const parts = { slo: 'latency.p99 < 1s', size: SERIES.replace('gp3', 'gp3, io2') };
+  const { frontier, candidates, runs } = await search(parts, { demands: { app: busy(0.001) } });
+  const offered = frontier.map((index) => candidates[index].choice);
+  expect(new Set(offered.map(({ instance }) => instance))).toEqual(new Set(['m7g.medium']));
+  expect(offered.map(({ disk, replicas }) => `${disk.kind} ${replicas}`).sort()).toEqual([
+    'gp3 0',
+    'gp3 1',
+    'io2 0',
+  ]);
+  // Only the scenario as written runs on larger hardware.
+  expect(new Set(runs.map((each) => machineOf(each).cores))).toEqual(new Set([1, 8]));
+});
