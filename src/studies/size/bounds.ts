@@ -2,7 +2,7 @@
 import { SMT_GAIN, smtSlowdown } from '../../hardware/cores/pace.ts';
 import { formatBytes, formatPercentDown } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
-import { SATURATED } from '../../measure/utilization/busiest.ts';
+import { SATURATED } from '../../measure/utilization/resources.ts';
 import { evaluate, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { type Candidate, machineOf, type Trial } from './candidate.ts';

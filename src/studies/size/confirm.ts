@@ -30,13 +30,16 @@ import { NEAR_MISS, type Trials } from './trials.ts';
 
 /** A cycle may cost this many screening runs, or `LEAST_WORK` CPU seconds if that is more. */
 const CYCLE_FACTOR = 2;
-const LEAST_WORK = 1;
+const LEAST_WORK = 0.5;
+/** A check within these shares of its limit gets a second seed, and a third. */
+const CLOSE = 0.2;
+const VERY_CLOSE = 0.05;
 /** Usage charges above this share of the bill are taken from a run of the whole scenario. */
 const NOTICEABLE_USAGE = 0.02;
 
 type Checks = readonly ComparisonResult[];
 
-/** The results of the same runs with several seeds, each with the same checks first. */
+/** The results of the same runs, with one list of checks for each seed. */
 interface Series {
   readonly seeds: readonly number[];
   readonly checks: readonly Checks[];
@@ -51,7 +54,13 @@ export async function confirm(trials: Trials, candidates: readonly Candidate[]):
   const cycles = await trials.runEach('confirming', open(), (each) => cyclesOf(plan, each), second);
   const series = new Map<Candidate, Series[]>();
   for (const [candidate, runs] of cycles) {
-    const own = await withSeeds(trials, runs, (each) => cycleResults(plan, each));
+    const judge = (each: readonly Trial[]) => cycleResults(plan, each);
+    // A check that also missed in screening has missed with two seeds.
+    const before = missedOf(screeningResults(plan, candidate.screened!)).map(({ text }) => text);
+    const isSettled = missedOf(judge(runs)).some(({ text }) => before.includes(text));
+    const own = isSettled
+      ? { seeds: [second!], checks: [judge(runs)] }
+      : await withSeeds(trials, runs, judge);
     series.set(candidate, [own]);
     candidate.confirmed ??= runs;
     fail(candidate, missedByMost(own));
@@ -112,11 +121,11 @@ function needsWhole(plan: Plan, candidate: Candidate, series: Map<Candidate, Ser
 }
 
 /** Whether a stated check is so near its limit, on either side, that the seed may decide it. */
-function isClose({ slo }: Plan, checks: Checks): boolean {
+function isClose({ slo }: Plan, checks: Checks, within = CLOSE): boolean {
   return checks.some((check) => {
     const margin = marginOf(check);
     const isStated = slo.some(({ text }) => text === check.text);
-    return isStated && margin !== null && Math.abs(margin) < 1 - 1 / NEAR_MISS;
+    return isStated && margin !== null && Math.abs(margin) < within;
   });
 }
 
@@ -136,8 +145,12 @@ async function withSeeds(
   const runs = first.map(({ run }) => run);
   const others = [plan.seed, ...otherSeeds(plan.seed)].filter((seed) => seed !== seeds[0]);
   for (const seed of worstShortfall(missedOf(checks[0]!)) > NEAR_MISS ? [] : others) {
-    const isOpen = checks.some((each) => isClose(plan, each) || missedOf(each).length > 0);
-    if (!isOpen && !(hasFaults && seeds.length === 1)) break;
+    const isOpen =
+      seeds.length === 1
+        ? hasFaults || isClose(plan, checks[0]!) || missedOf(checks[0]!).length > 0
+        : isClose(plan, checks.flat(), VERY_CLOSE) ||
+          byCheck({ seeds, checks }).some(isWithinNoise);
+    if (!isOpen) break;
     checks.push(judge(await trials.simulate('trying other seeds', runs, seed)));
     seeds.push(seed);
   }

@@ -77,7 +77,7 @@ export function shoppingList(choice: Choice, run: Run, current: Current): string
     ...entriesAt(run.values, 'odyssey').map(([name, { pool_size: size = 0 }]) => {
       return `Odyssey ${name}, pool_size = ${size}`;
     }),
-    ...(isNew('patroni') ? ['Patroni with etcd, for failover; etcd’s hosts are not billed'] : []),
+    ...(isNew('patroni') ? ['Patroni with etcd, for failover'] : []),
     ...(isNew('dns') ? ['a DNS record that follows the primary, with a TTL of 5 s'] : []),
     ...(isNew('routing') ? ['read-only transactions spread over all readable servers'] : []),
   ];

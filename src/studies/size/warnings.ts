@@ -4,7 +4,6 @@ import { formatBytes, formatPercent } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { problemText } from '../../scenario/problem.ts';
-import type { Run } from '../../scenario/variants.ts';
 import { type Candidate, machineOf } from './candidate.ts';
 import { standbysText } from './describe.ts';
 import { growingByRange } from './grown-data.ts';
@@ -16,7 +15,6 @@ import { isOpenLoop } from './requirements.ts';
 import type { SizedCandidate, Winner } from './result.ts';
 import { MOST_CONFIRMATIONS } from './search.ts';
 import { COMMIT_LEVELS, hasDisk } from './space.ts';
-import { imageShare, overstatesTraffic, trafficShare } from './traffic.ts';
 
 /** Published peaks of Aurora and Neon are as low as this share of the simulated ones. */
 const SEPARATED_PEAK = 1 / 3;
@@ -160,20 +158,8 @@ export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candid
         'workload were considered, so allow for reports and maintenance',
     ),
     ...growthWarning(plan, winner),
-    ...trafficWarning(plan, run, result),
     ...runWarnings(plan, result),
   ];
-}
-
-function trafficWarning(plan: Plan, run: Run, result: RunResult): Warning[] {
-  return warnIf(
-    overstatesTraffic(plan, run, result),
-    { code: 'inexact-cost' },
-    `traffic is ${formatPercent(trafficShare(result)!)} of the bill and may be overstated: the ` +
-      `run is shorter than checkpoint_timeout, and ${formatPercent(imageShare(plan, result))} of ` +
-      'its WAL is full-page images, which become rarer later in a checkpoint cycle; run ' +
-      'the written scenario for longer to see its bill',
-  );
 }
 
 function growthWarning(
