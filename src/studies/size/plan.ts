@@ -146,7 +146,7 @@ interface MeasuredPeak {
 
 /**
  * Screens the scenario as written. A pilot first finds the pace of closed loops, and the cost of
- * simulating planned statements, which may scan whole tables.
+ * simulating user-defined statements, which may scan whole tables.
  */
 async function measurePeak(frozen: Run, simulator: Simulator, seed: number): Promise<MeasuredPeak> {
   const screen = async (transactions: number, tps?: number): Promise<Trial> => {
@@ -155,7 +155,8 @@ async function measurePeak(frozen: Run, simulator: Simulator, seed: number): Pro
     return { run, result: (await simulator.simulate([{ run, seed }]))[0]! };
   };
   const isOpen = isOpenLoop(frozen.scenario);
-  const needsPilot = !isOpen || frozen.scenario.workload.plans !== null;
+  const specs = [...frozen.scenario.workload.transactions.values()];
+  const needsPilot = !isOpen || specs.some(({ kind }) => kind !== 'builtin');
   const pilot = needsPilot
     ? await screen(isOpen ? PILOT_TRANSACTIONS : SCREENING_TRANSACTIONS)
     : null;
