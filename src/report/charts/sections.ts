@@ -50,7 +50,7 @@ export function capacityCharts(report: CapacityReport): Markup | null {
 
 export function sizingCharts(sizing: Sizing): Markup | null {
   return markupOf('Latency, loss and downtime against cost', sizingSection(sizing), [
-    'Each point is a simulated candidate. The winner is ringed, and hollow points did not pass.',
+    'Each point is a simulated candidate. The answer is ringed, and hollow points did not pass.',
     'No candidate beats one on the frontier in all of cost, latency, loss and downtime.',
   ]);
 }

@@ -88,7 +88,7 @@ ${table(billRows(winner))}${beside}`;
 
 function requirementsMarkup(sizing: Sizing, judged: SizedCandidate): Markup {
   const winner = leadOf(sizing);
-  return html`<h2>Requirements ${winner ? 'and headroom' : 'of the nearest miss'}</h2>
+  return html`<h2>Requirements ${winner ? `and headroom of ${winner.label}` : 'of the nearest miss'}</h2>
 ${list([...checkLines(sizing, judged), ...(winner ? headroomLines(winner) : [])])}`;
 }
 

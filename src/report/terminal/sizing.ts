@@ -64,17 +64,17 @@ function winnerSections(sizing: Sizing, winner: Winner, style: Style): string[][
         style,
       ),
     ],
+    table(billRows(winner), style),
+    [
+      style.strong('requirements and headroom'),
+      ...indented([...checkLines(sizing, winner), ...headroomLines(winner)], style),
+    ],
     cheaper
       ? [
           style.strong(`${cheapest}: ${costText(cheaper)} a month`),
           ...indented([cheaper.label, `not recommended: ${reasonText(cheaper)}`], style),
         ]
       : [],
-    table(billRows(winner), style),
-    [
-      style.strong('requirements and headroom'),
-      ...indented([...checkLines(sizing, winner), ...headroomLines(winner)], style),
-    ],
   ];
 }
 
