@@ -8,7 +8,8 @@ import {
   peakLoad,
   scheduleOf,
 } from '../../src/scenario/offered-load.ts';
-import { freezeLoad, scaleLoad } from '../../src/studies/load.ts';
+import { scaleLoad } from '../../src/studies/load.ts';
+import { freezePhase, slicesOf } from '../../src/studies/load-profile.ts';
 import type { Changes } from '../../src/studies/simulator.ts';
 import { ArrivalTimes } from '../../src/workload/arrival-times.ts';
 import { DAY } from '../../src/workload/load-curve.ts';
@@ -146,9 +147,10 @@ describe('offered load', () => {
     }
   });
 
-  test.each([0, 12.5, 21])('is held by freezeLoad at its value after %d h', (hours) => {
-    const frozen = changed(freezeLoad(run, hours * HOUR));
-    const { rate, sessions } = loadAt(run.scenario, hours * HOUR);
+  test.each([0, 12.5, 21])('is held by freezePhase at its value after %d h', (hours) => {
+    const phase = slicesOf(run.scenario).find(({ to }) => to > hours * HOUR)!;
+    const frozen = changed(freezePhase(run, phase));
+    const { rate, sessions } = loadAt(run.scenario, phase.at);
     for (const at of [0, 7 * HOUR]) {
       expect(loadAt(frozen, at).rate).toBeCloseTo(rate, 6);
       expect(loadAt(frozen, at).sessions).toBe(sessions);
