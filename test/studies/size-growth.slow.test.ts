@@ -8,7 +8,7 @@ afterAll(removePlans);
 const SCENARIO = `
 duration: 20s
 warmup: 1s
-hardware: {db: {instance: m7g.large}}
+hardware: {db: {instance: m7g.large, disk: {kind: gp3, size: 3GB}}} # too small for later
 servers: {pg1: {}}
 workload:
   schema: CREATE TABLE notes (id bigserial PRIMARY KEY, body text);

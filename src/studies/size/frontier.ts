@@ -17,7 +17,10 @@ export async function sampleFrontier(trials: Trials, lead: Candidate): Promise<v
   const standby = await addStandby(trials, lead);
   const topologies = [...otherTopologies(trials, lead), ...(standby ? [standby] : [])];
   await trials.screen([...upgradesOf(trials, lead), ...topologies]);
-  await trials.runFailures([lead, ...topologies.filter(({ status }) => status === null)]);
+  await trials.runFailures([
+    lead,
+    ...topologies.filter((each) => each.status === null || each === standby),
+  ]);
 }
 
 /** Returns the cheapest hardware for each step of clearly lower predicted latency. */

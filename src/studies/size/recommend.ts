@@ -50,7 +50,7 @@ export async function recommend(trials: Trials): Promise<Advice> {
   const { section, current } = trials.plan;
   const days = section?.growth_days ?? GROWTH_DAYS;
   const tables = grownTables(current, days);
-  const growthProblem = tables.length > 0 ? await problemOf(trials.plan, tables) : null;
+  const growthProblem = await problemOf(trials, { days, tables });
   const first = new MarginSearch(trials, { days, tables: growthProblem === null ? tables : [] });
   let advice = await first.advise();
   const lacksSpace = trials.candidates.some(({ objection }) => objection?.kind === 'disk');
@@ -62,12 +62,22 @@ export async function recommend(trials: Trials): Promise<Advice> {
   return { ...advice, growthProblem };
 }
 
-async function problemOf({ peaks, current, simulator }: Plan, tables: readonly GrownTable[]) {
-  const { screening } = peaks[0]!;
-  const values = copyOf(screening);
-  applyGrowth(values, current, tables);
-  const derived = await simulator.derive(screening, changesTo(screening, values));
+/** Returns why the tables cannot be made larger on a candidate whose disk holds them, or null. */
+async function problemOf(trials: Trials, { days, tables }: Growth): Promise<string | null> {
+  const { plan } = trials;
+  const roomy = trials.candidates.find((each) => isAlive(each) && diskDays(plan, each) >= days);
+  const [usual] = roomy && tables.length > 0 ? await trials.atPeaks(roomy) : [];
+  if (!usual?.ok) return null;
+  const values = copyOf(usual.run);
+  applyGrowth(values, plan.current, tables);
+  const derived = await plan.simulator.derive(usual.run, changesTo(usual.run, values));
   return derived.ok ? null : problemsText(derived.problems);
+}
+
+/** Returns the days for which a candidate's disk lasts. */
+function diskDays({ current }: Plan, { choice, run }: Candidate): number {
+  const machine = machineOf(run!, current.primary.name);
+  return daysUntilFull(current, choice, machine) ?? Number.POSITIVE_INFINITY;
 }
 
 /** Returns the factor by which a real CPU may be slower than the simulated one. */
@@ -141,12 +151,8 @@ class MarginSearch {
       const text = `its margin on ${noisy.join(' and ')} is within the noise between seeds`;
       return { kind: 'noise', text, missed: [] };
     }
-    const days = daysUntilFull(
-      plan.current,
-      candidate.choice,
-      machineOf(candidate.run!, plan.current.primary.name),
-    );
-    if (days !== null && days < this.growth.days)
+    const days = diskDays(plan, candidate);
+    if (days < this.growth.days)
       return { kind: 'disk', text: `its disk is full in about ${days} days`, missed: [] };
     return this.runs.has(candidate) || isExhaustive ? null : this.predicted(candidate);
   }
