@@ -149,10 +149,10 @@ const unused: Law = async (choices, prepare) => {
   const plain = finished(simulate((await prepare(values)).run));
   const found = finished(simulate((await prepare(more)).run));
   const names = ['clients.app.throughput.tps', 'clients.app.latency.mean'];
-  const [was, is] = [plain, found].map(({ busiest }) => busiest.resource);
+  const [was, is] = [plain, found].map(({ busiest }) => busiest?.resource);
   return [
     ...names.flatMap((name) => near(name, found.metrics[name], plain.metrics[name], 0.15)),
-    ...(plain.busiest.utilization > 0.8 && is !== was ? [`the limit is ${is}, not ${was}`] : []),
+    ...(plain.busiest?.utilization > 0.8 && is !== was ? [`the limit is ${is}, not ${was}`] : []),
   ];
 };
 
