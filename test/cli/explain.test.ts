@@ -40,7 +40,7 @@ describe('pgherd explain', () => {
     expect(plan!.replace(/time=[\d.]+/g, 'time=...')).toBe(
       'place:\n    INSERT INTO orders (account, total) VALUES ($1, 19.90)\n\n' +
         '  Plan\n    Insert on orders  (cost=0.00..0.01 rows=0 width=0)' +
-        ' (actual time=... rows=0.00 loops=1)\n      Buffers: shared hit=3 read=1\n' +
+        ' (actual time=... rows=0.00 loops=1)\n      Buffers: shared hit=4\n' +
         '      ->  Result  (cost=0.00..0.01 rows=1 width=42)' +
         ' (actual time=... rows=1.00 loops=1)\n',
     );

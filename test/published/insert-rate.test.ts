@@ -44,7 +44,8 @@ function events(rows: number, hasRandomKey: boolean): PlanAnswer {
 function inserted(rows: number, hasRandomKey: boolean) {
   const text = JSON.stringify({
     warmup: '1s',
-    duration: '1300ms',
+    // An index beyond shared buffers is written back in bursts, which stall all inserts.
+    duration: hasRandomKey && rows > 2 * MILLION ? '6s' : '1300ms',
     network: { zones: { a: 'us-east-1' } },
     hardware: { box: { cores: 4, memory: '320MB', disk: { kind: 'gp3', size: '500GB' } } },
     servers: {
@@ -88,7 +89,7 @@ describe('insert rate by table size', () => {
     expect(rates.at(-1)! / rates[0]!).toBeLessThan(0.1);
   });
 
-  /** Shared buffers start with an equal share of all pages, and end with this index alone. */
+  /** At best shared buffers hold this index alone, and at worst an equal share of all pages. */
   test('reads per insert equal the share of the index outside shared buffers', () => {
     ROWS.forEach((rows, i) => {
       const { pages } = new BuiltTree(rows, 8, 90, 1);

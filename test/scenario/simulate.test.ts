@@ -97,7 +97,7 @@ test('a server whose shared_buffers exceed its memory does not start', () => {
   );
   const loaded = loadScenario(small);
   const refused = loaded.ok && simulate(loaded.runs[0]!);
-  expect(JSON.stringify(refused)).toMatch(/could not map anonymous shared memory: [^"]* 99\.0 GB/);
+  expect(JSON.stringify(refused)).toMatch(/could not map anonymous shared memory: [^"]* 99 GB/);
 });
 
 /** The messages of `postgres -D data -c ...` in 15.18, 16.14 and 17.10. */
@@ -141,7 +141,7 @@ test.each([
   else expect(result).toMatchObject({ refused: [{ why: expect.stringContaining(says) }] });
 });
 
-test('the monthly cost covers the server hosts, wherever the DCS members run', () => {
+test('the monthly cost covers the server hosts, and a small VM for the DCS member that has none', () => {
   const loaded = loadScenario(`
 hardware: {db: {instance: db.r6g.large}}
 network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1}}
@@ -152,8 +152,12 @@ workload: {clients: {app: {rate: 1/s}}}
 `);
   const result = loaded.ok && simulate(loaded.runs[0]!, { until: SECOND / 100 });
   const each = 0.225 * 730 + 500 * 0.115; // the instance by the hour, its volume by the GiB
+  const member = 0.035 * 730;
   const metrics = result && 'metrics' in result ? result.metrics : {};
-  expect(metrics['cost.monthly']! - metrics['cost.zone_traffic']!).toBeCloseTo(2 * each, 6);
+  expect(metrics['cost.monthly']! - metrics['cost.zone_traffic']!).toBeCloseTo(
+    2 * each + member,
+    6,
+  );
 });
 
 test('a managed database uses its provider’s price, whatever the hardware is named', () => {

@@ -12,8 +12,6 @@ import {
   SATURATED,
 } from './resources.ts';
 
-export { SATURATED };
-
 export interface Busiest {
   /** For example `pg1 CPU`, `WAL flush` or `app sessions`. */
   readonly resource: string;
