@@ -109,6 +109,8 @@ export class Server implements Listener<WireMessage> {
   readonly prepared = new PreparedTransactions(this);
   /** Temporary files of sorts and hashes: total files and pages, and files now open. */
   readonly temporary = { files: 0, pages: 0, open: 0 };
+  /** The plan trees, index scans and index entries simulated, which predict a run's CPU time. */
+  readonly executed = { plans: 0, scans: 0, entries: 0 };
   /** The WAL messages sent to physical standbys. */
   readonly streamed = { bytes: 0, requests: 0 };
   /** The bytes of WAL in `streamed`, by the host that they went to. */

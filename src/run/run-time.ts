@@ -17,6 +17,12 @@ import { buildWorld, type World } from './build/world.ts';
 const PER_STEP = 1.1e-6;
 const PER_ACCESS = 0.25e-6;
 const PER_RUN = 0.05;
+/** A step on a user's schema also fills in values and maintains several indexes. */
+const PER_PLANNED_STEP = 4e-6;
+/** Per plan tree, index scan and index entry; fitted to half of `test/sql/schemas`. */
+const PER_PLAN = 300e-6;
+const PER_SCAN = 15e-6;
+const PER_ENTRY = 0.9e-6;
 /** A trial ends after this much work in estimated seconds, or at `LONGEST_TRIAL`. */
 const TRIAL_WORK = 0.03;
 const LONGEST_TRIAL: Nanoseconds = 60 * SECOND;
@@ -42,9 +48,13 @@ function loadRatio(scenario: Scenario, tried: Scenario): number {
 }
 
 /** Returns the work that a world has done so far, in estimated CPU seconds. */
-export function workOf({ sim, observed }: World): number {
-  const accesses = observed.instances.map(({ server }) => server.storage.pool.accesses);
-  return PER_STEP * sim.steps + PER_ACCESS * accesses.reduce((sum, each) => sum + each, 0);
+export function workOf({ sim, cluster }: World, { workload }: Scenario): number {
+  const perStep = workload.plans ? PER_PLANNED_STEP : PER_STEP;
+  return [...cluster.instances.values()].reduce((sum, { server: { storage, executed } }) => {
+    const { plans, scans, entries } = executed;
+    const ofStatements = PER_PLAN * plans + PER_SCAN * scans + PER_ENTRY * entries;
+    return sum + PER_ACCESS * storage.pool.accesses + ofStatements;
+  }, perStep * sim.steps);
 }
 
 /** Returns the CPU seconds per simulated second, averaged over the scenario's duration. */
@@ -66,16 +76,16 @@ function workRate(scenario: Scenario): number {
     while (sim.now < until && goesOn())
       sim.run(Math.min(until, sim.now + MILLISECOND + Math.floor(sim.now / 16)));
   };
-  const initial = workOf(world);
+  const initial = workOf(world, trial);
   // Connecting is not typical of the run, so it is left out.
   runWhile(
     Math.floor(end / 4),
-    () => transactions <= sessions && workOf(world) < initial + 5 * TRIAL_WORK,
+    () => transactions <= sessions && workOf(world, trial) < initial + 5 * TRIAL_WORK,
   );
-  const [from, before] = [sim.now, workOf(world)];
-  runWhile(end, () => workOf(world) < before + TRIAL_WORK);
+  const [from, before] = [sim.now, workOf(world, trial)];
+  runWhile(end, () => workOf(world, trial) < before + TRIAL_WORK);
   const share = transactions > 0 ? weighted / transactions : 1;
-  return sim.now > from ? (share * (workOf(world) - before)) / toSeconds(sim.now - from) : 0;
+  return sim.now > from ? (share * (workOf(world, trial) - before)) / toSeconds(sim.now - from) : 0;
 }
 
 /** Returns the mean number of active sessions of a closed loop, as a share of its peak. */

@@ -164,7 +164,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     ]),
     ...(confidence.length > 0 ? { confidence } : {}),
     ...(writeBack.length > 0 ? { writeBack } : {}),
-    work: workOf(world),
+    work: workOf(world, scenario),
     ...(precision ? { precision } : {}),
     bill: measured.bill,
     series: measured.series,

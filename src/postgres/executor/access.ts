@@ -215,6 +215,7 @@ class IndexScan {
     this.access = access;
     this.account = account;
     this.each = each;
+    scanner.server.executed.scans++;
   }
 
   /** Runs the scan. Returns false if `each` stopped it or the statement was cancelled. */
@@ -282,6 +283,7 @@ class IndexScan {
         }
         leaf = next;
         account.due += ofRow;
+        server.executed.entries++;
         return access.isInRowOrder
           ? position
           : rowOfEntry(table, access.index, position, access.slice);

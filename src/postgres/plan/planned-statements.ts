@@ -97,6 +97,7 @@ export class PlannedStatements implements PlanHost {
   /** Runs the statement's plan. Returns the error, or null on success. */
   *run({ details, prepared, usage }: Statement): Generator<undefined, ErrorResponse | null> {
     const analyzed = usage?.analyzed;
+    this.server.executed.plans++;
     const run = new PlanRunner(this, details!.plan!, prepared, analyzed !== undefined);
     const error = yield* run.execute();
     if (analyzed) analyzed.nodes = run.usage!.nodes;

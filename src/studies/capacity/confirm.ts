@@ -160,11 +160,7 @@ export class Confirmer {
   }
 
   private skipsWhole(factor: number): boolean {
-    return (
-      !this.isFull &&
-      this.wantsWhole &&
-      this.context.costPerWork * this.wholeWork(factor) > WHOLE_WORK
-    );
+    return !this.isFull && this.wantsWhole && this.wholeWork(factor) > WHOLE_WORK;
   }
 
   private canRepeat(probe: Judged): boolean {
@@ -172,7 +168,7 @@ export class Confirmer {
   }
 
   private workOf({ trial }: Judged): number {
-    return this.context.costPerWork * (trial.result.work ?? 0);
+    return trial.result.work ?? 0;
   }
 
   /** Predicts the work of the whole scenario, charging each phase like the most similar peak. */
@@ -225,7 +221,7 @@ export class Confirmer {
     const { frozen } = subject;
     const steady = confirmationChanges(frozen, subject.nearest(factor).trial, {
       tps: subject.tpsAt(factor),
-      work: ((this.isFull ? FULL_FACTOR : 1) * STEADY_WORK) / this.context.costPerWork,
+      work: (this.isFull ? FULL_FACTOR : 1) * STEADY_WORK,
       transactions: 2 * subject.transactions,
     });
     const changes = { ...steady, ...scaleLoad(frozen, factor), ...writtenCredits(run) };

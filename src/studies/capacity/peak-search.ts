@@ -17,8 +17,6 @@ import { isPaced, type Judged, judgeTrial, type Rounds } from './probe.ts';
 /** The parts of a search that all of its peaks share. */
 export interface SearchContext extends SimulationRequest {
   readonly simulator: Simulator;
-  /** The CPU seconds that this scenario takes for each unit of `RunResult.work`. */
-  readonly costPerWork: number;
   /** The widest bracket, as a fraction; undefined to choose it by the cost of the runs. */
   readonly resolution: number | undefined;
   /** The transactions to measure at each load; undefined to choose them by their cost. */
@@ -173,7 +171,7 @@ export class PeakSearch {
   get transactions(): number {
     const [today] = this.windows;
     if (today === undefined) return this.context.transactions ?? PILOT_TRANSACTIONS;
-    const cost = this.context.costPerWork * workPerTransaction(today.trial.result);
+    const cost = workPerTransaction(today.trial.result);
     const lengths = LENGTHS.map(({ transactions, work }) => Math.min(transactions, work / cost));
     return this.context.transactions ?? Math.max(...lengths);
   }

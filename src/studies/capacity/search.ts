@@ -30,9 +30,6 @@ export interface Explored {
   readonly confirmed: Confirmed | null;
 }
 
-/** `RunResult.work` leaves out the execution of plans, which makes runs 4 to 13 times as slow. */
-const PLANNED_COST = 5;
-
 /** Returns the probes, or the reasons why the scenario's own load cannot run in a window. */
 export async function* searchVariant(
   simulator: Simulator,
@@ -41,8 +38,7 @@ export async function* searchVariant(
 ): Rounds<Explored | { readonly problems: readonly Problem[] }> {
   const { run } = request;
   const { transactions, resolution, full = false, confirm = true } = options;
-  const costPerWork = run.scenario.workload.plans ? PLANNED_COST : 1;
-  const context = { simulator, costPerWork, resolution, transactions, ...request };
+  const context = { simulator, resolution, transactions, ...request };
   const peaks: PeakSearch[] = [];
   for (const peak of peaksOf(run.scenario)) {
     const frozen = await simulator.derive(run, freezePhase(run, peak));
