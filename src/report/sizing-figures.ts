@@ -4,7 +4,13 @@ import { counted, formatBytes, formatCount, formatPercent } from '../kernel/form
 import type { ComparisonResult } from '../measure/result.ts';
 import { STANDARD_FAILURE } from '../studies/size/failure.ts';
 import { conditionsText } from '../studies/size/recommend.ts';
-import type { Recommendation, SizedCandidate, Sizing, Winner } from '../studies/size/result.ts';
+import type {
+  Confirmation,
+  Recommendation,
+  SizedCandidate,
+  Sizing,
+  Winner,
+} from '../studies/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
 import { formatValue } from './units.ts';
 import { sides } from './verdicts.ts';
@@ -89,11 +95,11 @@ export function headroomLines({ load, busiest, cpuError, data, confirmation }: W
         ]
       : []),
     dataText(data),
-    confirmationText(confirmation),
+    ...(confirmation ? [confirmationText(confirmation)] : []),
   ];
 }
 
-function confirmationText(confirmation: Winner['confirmation']): string {
+function confirmationText(confirmation: Confirmation): string {
   const { seeds, cycleShare, vacuums, hasWholeScenario } = confirmation;
   const cycle =
     cycleShare < 1 ? `${formatPercent(cycleShare)} of a checkpoint cycle` : 'its steady state';
@@ -142,12 +148,13 @@ export function frontierNote({ failure, recommended }: Sizing): string {
 
 export function countsText({ counts, seconds: lengths }: Sizing): string {
   const { candidates, unavailable, pruned, costlier, simulated, confirmed, failureRuns } = counts;
-  const peaks = counts.peaks > 1 ? ` at each of ${counts.peaks} peaks` : '';
+  const { peaks: count = 1, marginRuns = 0 } = counts;
+  const peaks = count > 1 ? ` at each of ${count} peaks` : '';
   return (
     `${counted(candidates, 'candidate')}: ${unavailable} unavailable, ${pruned} pruned by ` +
     `bounds, ${costlier} by cost, ${simulated} simulated for ${seconds(lengths.screening)}` +
-    `${peaks}. Of these, ${confirmed} had longer runs and ${failureRuns} ran with faults. ` +
-    `${counts.marginRuns} ran with a slower CPU.`
+    `${peaks}. Of these, ${confirmed} had longer runs and ${failureRuns} ran with faults.` +
+    (marginRuns > 0 ? ` ${marginRuns} ran with a slower CPU.` : '')
   );
 }
 

@@ -118,7 +118,8 @@ export interface Confirmation {
 }
 
 export interface Winner extends SizedCandidate {
-  readonly confirmation: Confirmation;
+  /** Absent in results stored by earlier versions, like `marginRuns` and `peaks` in `counts`. */
+  readonly confirmation?: Confirmation;
   /** What to buy and how to configure it, one line each. */
   readonly shoppingList: readonly string[];
   readonly bill: readonly BillItem[];
@@ -197,9 +198,9 @@ export interface Sizing extends Readonly<Warned> {
     readonly confirmed: number;
     readonly failureRuns: number;
     /** The candidates that ran with a slower CPU. */
-    readonly marginRuns: number;
+    readonly marginRuns?: number;
     /** The peaks of the load, at each of which every simulated candidate ran. */
-    readonly peaks: number;
+    readonly peaks?: number;
   };
   /** Simulated seconds per run, including the warm-up. */
   readonly seconds: { readonly screening: number; readonly confirmation: number };

@@ -50,7 +50,13 @@ export async function findSize(
   onStep('pricing');
   const trials = new Trials(plan, await candidatesOf(plan, choices), exhaustive, onStep);
   await searchCheapest(trials);
-  if (!cheapestOf(trials)) return resultOf(run, trials, null);
+  if (!cheapestOf(trials)) {
+    // The nearest miss is reported with its loss and downtime, like a winner.
+    const sized = trials.candidates.map((each) => sizedCandidate(trials, each, false));
+    const miss = nearestMissOf(sized);
+    if (miss) await trials.runFailures([trials.candidates[sized.indexOf(miss)]!]);
+    return resultOf(run, trials, null);
+  }
   const advice = await recommend(trials);
   const lead = advice.candidate ?? cheapestOf(trials)!;
   await sampleFrontier(trials, lead);
