@@ -26,7 +26,8 @@ function capacity(text: string, ...args: string[]) {
 test('variants give the same JSON for any --jobs, and exit 1 if one fails today', () => {
   const text = `${NAPS}variants: {heavy: {set: {workload.clients.app.rate: 40/s}}}\n`;
   const [one, two] = ['1', '2'].map((jobs) => capacity(text, '--json', '-', '--jobs', jobs));
-  expect([one!.status, one!.stderr]).toEqual([1, '']);
+  expect(one!.status).toBe(1);
+  expect(one!.stderr).toMatch(/^warning: .*rate: cannot be reached .*\(in heavy\)\n$/);
   expect(two!.stdout).toBe(one!.stdout);
   const { variants } = JSON.parse(one!.stdout) as CapacityReport;
   expect(variants.map(({ today }) => today.passes)).toEqual([true, false]);

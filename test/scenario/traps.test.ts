@@ -66,6 +66,16 @@ describe('a pinned pooler', () => {
     ]);
   });
 
+  test.each([
+    ['patroni: {}', 'add `haproxy`'],
+    ['patroni: {}\nhaproxy: {}', 'name haproxy.primary'],
+    ['cloudnative_pg: {}', 'name cloudnative_pg.rw'],
+  ])('has a remedy that the scenario offers: %s', (more, remedy) => {
+    const clients = 'workload: {clients: {app: {connect: pgbouncer.a}}}';
+    const { warnings } = load(`servers: ${PAIR}\n${clients}\n${ONE}${more}`);
+    expect(warnings.find(({ code }) => code === 'pinned-endpoint').why).toContain(remedy);
+  });
+
   test('is not reported if something else finds the new primary', () => {
     const reload = '{target: pgbouncer.a, command: reload, server: copy-1}';
     const hosts = '{hosts: [pgbouncer.a, pgbouncer.b], target_session_attrs: read-write}';

@@ -19,6 +19,7 @@ test.each([
   'UPDATE t SET total = total - :n WHERE id = 1;',
   'SELECT * FROM t ORDER BY id LIMIT :n;',
   "INSERT INTO t (body) VALUES (repeat('x', :n));",
+  'INSERT INTO t (body) VALUES (repeat(md5(random()::text), :n));',
   '\\sleep :n us',
   '\\set fee :n / 10\nUPDATE t SET total = total - :fee;',
 ])('a value keeps its range: %j', (rest) => {

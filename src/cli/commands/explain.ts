@@ -67,10 +67,7 @@ export async function explainCommand(
   };
   const suggested = distinct(delays.flatMap(({ instead }) => instead));
   const first = await attempt(suggested.map((set) => ({ set, origin: set })));
-  const alternatives = [
-    ...first,
-    ...(await attempt(first.flatMap((each) => unstuck(each, suggested)))),
-  ];
+  const alternatives = [...first, ...(await attempt(first.flatMap(unstuck)))];
   if (io.interrupted.aborted) return EXIT.interrupted;
   const style = styleFor(io.stdout, io.env);
   const { standbyNames = '' } = loaded.scenario.runs[place]!;
@@ -212,13 +209,11 @@ function stuckIn(runs: readonly RunResult[]) {
 
 /**
  * Adds the remedy for stuck clients to an alternative, whose effect they would hide. Returns
- * nothing if no client is stuck, or if the remedy is one of the `suggested` alternatives anyway.
+ * nothing if no client is stuck.
  */
-function unstuck({ set, runs }: Tried, suggested: readonly Settings[]): Omit<Tried, 'runs'>[] {
+function unstuck({ set, runs }: Tried): Omit<Tried, 'runs'>[] {
   if (typeof runs === 'string') return [];
   const remedies = stuckIn(runs).map(({ remedy }) => remedy);
-  if (remedies.every((remedy) => suggested.some((each) => each.join() === remedy.join())))
-    return [];
   const extended = [...new Set([...set, ...remedies.flat()])];
   return extended.length > set.length ? [{ set: extended, origin: set }] : [];
 }

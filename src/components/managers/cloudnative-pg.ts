@@ -171,7 +171,8 @@ export const cloudNativePg: Manager<typeof sections, CloudNativePgSpec, Service>
     names: () => SERVICES,
     target: (name) => ({ kind: 'service', name: `cloudnative_pg.${name}` }),
     nameOf: ({ name }) => name.slice(name.indexOf('.') + 1),
-    describe: () => [['rw', { routingCause: SERVICE }]],
+    describe: ({ brain }) =>
+      brain?.kind === 'cloudnative_pg' ? [['rw', { routingCause: SERVICE }]] : [],
   },
   primaryEndpoint: 'rw',
   expand: expandManifest,

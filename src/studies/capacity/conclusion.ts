@@ -78,21 +78,32 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   };
 }
 
-function confirmationOf({ passed, repeated }: Confirmed, found: Judged): CapacityConfirmation {
+function confirmationOf({ passed, repeated, all }: Confirmed, found: Judged): CapacityConfirmation {
   const steady = passed.filter(({ isSteady }) => isSteady);
   const partial = steady.find(({ trial }) => !coverageOf(trial).hasWholeCycle);
   const shown = partial ?? passed[0]!;
   const results = repeated.flatMap(({ trial }) => limitingResults(trial));
+  const narrow = results
+    .map(({ text }) => text)
+    .filter((text) => isWithinNoise(results.filter((each) => each.text === text)));
   return {
     seconds: shown.measuredSeconds,
     ...coverageOf(shown.trial),
     hasFullRun: passed.some(({ isFullRun }) => isFullRun),
     seeds: repeated.map(({ seed }) => seed),
-    withinNoise: [...new Set(results.map(({ text }) => text))].filter((text) =>
-      isWithinNoise(results.filter((each) => each.text === text)),
-    ),
+    withinNoise: [...new Set([...narrow, ...checksDecidedByChance(all)])],
     unconfirmedLoad: found.load,
   };
+}
+
+/** Returns the checks that failed in one run although a like run passed at no less load. */
+export function checksDecidedByChance(runs: readonly Judged[]): string[] {
+  const isLike = (a: Judged, b: Judged) => a.trial.kind === b.trial.kind && a.peakAt === b.peakAt;
+  return runs
+    .filter((run) =>
+      runs.some((other) => other.passes && other.factor >= run.factor && isLike(run, other)),
+    )
+    .flatMap(({ failed }) => failed.map(({ text }) => text));
 }
 
 function confirmationWarnings(
@@ -114,7 +125,7 @@ function confirmationWarnings(
     ...warnIf(gaps.length > 0, { code: 'unconfirmed' }, partly),
     ...withinNoise.map((check): Warning => {
       const text =
-        `${check} holds at the capacity by less than it varies between seeds, so the margin is ` +
+        `${check} passes or fails near the capacity depending on the seed, so the margin is ` +
         'within the noise; plan for less load';
       return { code: 'within-noise', check, text };
     }),
@@ -166,7 +177,7 @@ function ownWarnings(
     warnings.push({ code: 'estimated-write-back', server, demand, text });
   }
   const measured = Math.round(throughput * measuredSeconds);
-  if (measured < FEW_TRANSACTIONS && limit.factor > 1 / 8) {
+  if (measured < FEW_TRANSACTIONS && (confirmation !== null || limit.factor > 1 / 8)) {
     const text =
       `only ${measured} transactions were measured near the capacity, so it varies with the ` +
       'seed';

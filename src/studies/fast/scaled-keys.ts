@@ -9,10 +9,18 @@ const DRAW = /\b(?:random\w*|permute)\s*\(/i;
 const RANGE = /\b(random\w*\s*\(\s*)(:?\w+)(?=\s*,\s*(:?\w+)\s*[,)])/gi;
 const ROW_LIMIT = /\b(?:limit|offset|fetch\s+(?:first|next))\s+\(?:\w+/gi;
 /** A call whose arguments are lengths, counts or times. */
-const SIZE_CALL = /\b(?:repeat|[lr]pad|generate_series|gen_random_bytes|pg_sleep)\s*\([^()]*\)/gi;
+const SIZE_CALL = new RegExp(
+  `\\b(?:repeat|[lr]pad|generate_series|gen_random_bytes|pg_sleep)\\s*${parenthesized(4)}`,
+  'gi',
+);
 const ASSIGNMENTS = /\bset\b[\s\S]*?(?=\b(?:where|from|returning)\b|;|$)/gi;
 /** An assignment of a variable as it is, which may set a foreign key. */
 const PLAIN_ASSIGNMENT = /=\s*:\w+(?:::\w+)?\s*(?=,|$)/g;
+
+/** Returns a pattern for a text in parentheses, which may be nested `depth` deep. */
+function parenthesized(depth: number): string {
+  return `\\((?:[^()]${depth > 1 ? `|${parenthesized(depth - 1)}` : ''})*\\)`;
+}
 
 /** Returns the size in the twin of a count of rows or distinct values. */
 export function shrink(count: number, factor: number): number {
