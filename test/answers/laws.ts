@@ -191,7 +191,7 @@ const schedulers: Law = async (choices, prepare) => {
 
 export const LAWS = { warmStart, fast, capacity, size, unused, schedulers };
 
-/** Checks one law on the case of a seed. Returns the disagreements and the first scenario's values. */
+/** Checks one law on the case of a seed. Returns the disagreements and the first scenario. */
 export async function checkLaw(name: keyof typeof LAWS, seed: number) {
   const drawn: object[] = [];
   const messages = await LAWS[name](new Random(`answers/${name}/${seed}`), (values) => {

@@ -1,6 +1,6 @@
 /**
- * Checks the laws of `laws.ts` on drawn cases, and prints each disagreement with its scenario. Exits
- * with 1 if there is one.
+ * Checks the laws of `laws.ts` on drawn cases, and prints each disagreement with its scenario.
+ * Exits with 1 if there is one.
  *
  *   npm run laws -- --cases 50 --seed 1    every law on the seeds 1 to 50
  *   npm run laws -- --law fast --seed 7    one law on one seed

@@ -141,7 +141,7 @@ test.each([
   else expect(result).toMatchObject({ refused: [{ why: expect.stringContaining(says) }] });
 });
 
-test('the monthly cost covers the server hosts, and a small VM for the DCS member that has none', () => {
+test('the monthly cost covers the servers, and a small VM for the third DCS member', () => {
   const loaded = loadScenario(`
 hardware: {db: {instance: db.r6g.large}}
 network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1}}

@@ -105,7 +105,7 @@ test('a backlog that grows slowly loses, however lax the latency limit', async (
   expect(sizing.winner.choice.instance).toBe('m7g.large');
 }, 300_000);
 
-test('with a slower CPU, the recommended size passes a full run and the cheapest fails', async () => {
+test('with a slower CPU, the recommendation passes a full run and the cheapest fails', async () => {
   const { winner, recommended, ...sizing } = await size(
     cpuBound(
       'count: 8, rate: 36/s',

@@ -88,7 +88,8 @@ ${table(billRows(winner))}${beside}`;
 
 function requirementsMarkup(sizing: Sizing, judged: SizedCandidate): Markup {
   const winner = leadOf(sizing);
-  return html`<h2>Requirements ${winner ? `and headroom of ${winner.label}` : 'of the nearest miss'}</h2>
+  const subject = winner ? `and headroom of ${winner.label}` : 'of the nearest miss';
+  return html`<h2>Requirements ${subject}</h2>
 ${list([...checkLines(sizing, judged), ...(winner ? headroomLines(winner) : [])])}`;
 }
 

@@ -119,7 +119,8 @@ function confirmationWarnings(
     isWholeSkipped && 'the whole scenario was not run',
   ].filter(Boolean);
   const partly =
-    `the capacity is only partly confirmed: to limit the time of the search, ${gaps.join(', and ')}. ` +
+    'the capacity is only partly confirmed: to limit the time of the search, ' +
+    `${gaps.join(', and ')}. ` +
     '--full runs the whole scenario, and up to ten times as much of the cycle';
   return [
     ...warnIf(gaps.length > 0, { code: 'unconfirmed' }, partly),

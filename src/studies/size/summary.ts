@@ -171,6 +171,9 @@ export function runnersUpOf(all: readonly SizedCandidate[], center: SizedCandida
     ...costlier.slice(0, RUNNERS_UP_PER_SIDE),
     ...[...kinds].map((kind) => passed.find(({ choice }) => choice.storage === kind)!),
   ]);
+  // If no loser was simulated, the next in cost still shows what an upgrade would be.
+  const next = all.findIndex(({ status }) => status === 'costlier');
+  if (chosen.size === 0 && next >= 0) return [next];
   return others.filter((each) => chosen.has(each)).map((each) => all.indexOf(each));
 }
 

@@ -72,7 +72,7 @@ export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warn
   const ranged = growingByRange(plan.current);
   const later = formatBytes(dataBytes + days * bytesPerDay);
   return [
-    ...winner.confirmation.withinNoise.map((results): Warning => {
+    ...(winner.confirmation?.withinNoise ?? []).map((results): Warning => {
       const { text: check } = results[0]!;
       const held = results.filter(({ holds }) => holds).length;
       const text =
@@ -121,14 +121,15 @@ export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candid
   const { choice, load } = winner;
   const { instance, disk, memoryBytes } = machineOf(run, plan.current.primary.name);
   const isSeparated = choice.storage === 'aurora' || choice.storage === 'neon';
+  const { cycleShare = 1 } = winner.confirmation ?? {};
   const isEphemeral =
     instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
   return [
     ...warnIf(
-      winner.confirmation.cycleShare < 1,
+      cycleShare < 1,
       { code: 'unconfirmed' },
       'a whole checkpoint cycle would take too long to simulate, so the confirmation measured ' +
-        `${formatPercent(winner.confirmation.cycleShare)} of one from a steady start, and may ` +
+        `${formatPercent(cycleShare)} of one from a steady start, and may ` +
         'have missed its slowest moments; run the written scenario for longer to see them',
     ),
     ...tradeOffs(plan, winner),
