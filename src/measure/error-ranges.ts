@@ -22,7 +22,7 @@ export interface ErrorRange {
   readonly high: number;
 }
 
-export const CLOUD_ERROR: ErrorRange = { basis: 'cloud', median: 0.16, low: 0.57, high: 1.56 };
+export const CLOUD_ERROR: ErrorRange = { basis: 'cloud', median: 0.15, low: 0.57, high: 1.56 };
 
 export const MANY_CORES_ERROR: ErrorRange = {
   basis: 'many-cores',

@@ -34,7 +34,9 @@ export interface Fingerprint {
 
 /** Only the base run, since variants and points differ only in values. */
 function runsOf(file: string): readonly Run[] {
-  const { variants, sweep, sweep_expect, claims, ...base } = parse(readFileSync(file, 'utf8'));
+  const values = parse(readFileSync(file, 'utf8'));
+  // The checks go too, because they may name a variant.
+  const { variants, sweep, sweep_expect, claims, observe, expect, slo, ...base } = values;
   const loaded = loadScenario(stringify(base), { file, plans: shippedPlans });
   if (!loaded.ok) throw new Error(`${file} cannot be read`);
   return loaded.runs.filter(({ scenario }) => refusalsOf(scenario).length === 0);
