@@ -22,7 +22,7 @@ export function leastCost(trials: Trials, candidate: Candidate): number {
   const usage = USAGE.map((category) => {
     // A charge that is unknown adds nothing to a lower bound.
     const of = (runs: Candidate['screened']) =>
-      runs ? read(runs[0]!.result.metrics).amount(`cost.${category}`) : 0;
+      runs ? read(runs[0]!.result.metrics).total(`cost.${category}`) : 0;
     if (!category.endsWith('traffic')) return margin * of(screened);
     return exact ? of(exact) : margin * of(rough);
   });

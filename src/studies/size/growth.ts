@@ -89,23 +89,29 @@ function meanOf({ scenario }: Run, name: string): number {
   return jobTimes(scenario, group).length / toSeconds(duration - warmup);
 }
 
+/** Reads a gauge of a table that has rows measured; a table's gauges are sampled together. */
+const gauge = (table: Reading, name: string): number => table.value(name)!;
+
+/** Returns the net number of new rows; 0 for a table that the run did not measure. */
 function rowsGained(table: Reading): number {
-  const rows = table.amount('live_tuples.end');
-  const rose = rows - table.amount('live_tuples.min');
-  const fell = table.amount('live_tuples.max') - rows;
+  if (table.value('live_tuples.end') === null) return 0;
+  const rows = gauge(table, 'live_tuples.end');
+  const rose = rows - gauge(table, 'live_tuples.min');
+  const fell = gauge(table, 'live_tuples.max') - rows;
   return Math.max(0, rose - fell);
 }
 
 /** The length of a queue is a random walk, with a step for each insert and each delete. */
 function clearlyGrows(table: Reading): boolean {
-  const dead = table.amount('dead_tuples.max') - table.amount('dead_tuples.min');
+  if (rowsGained(table) === 0) return false;
+  const dead = gauge(table, 'dead_tuples.max') - gauge(table, 'dead_tuples.min');
   return rowsGained(table) > 3 * Math.sqrt(2 * dead);
 }
 
 /** Counts new live rows at the table's bytes per row. Vacuum reclaims what updates add. */
 function bytesGained(table: Reading): number {
   if (rowsGained(table) === 0) return 0;
-  const of = (name: string) => table.value(name)!; // a table's gauges are sampled together
+  const of = (name: string) => gauge(table, name);
   const rows = of('live_tuples.end');
   const byRows = (rowsGained(table) * of('bytes.end')) / rows;
   return rows < FEW_ROWS ? Math.min(byRows, of('bytes.end') - of('bytes.min')) : byRows;
