@@ -33,10 +33,10 @@ export function spansOf(seen: Float64Array, blocks: number, together = 1): Span[
 
 function split({ from, to, seen }: Span, threshold: number): [Span, Span] | null {
   const { length } = seen;
-  let best = { fit: fit(length, to - from) + threshold, at: -1, left: 0 };
+  let best = { fit: logLikelihood(length, to - from) + threshold, at: -1, left: 0 };
   const consider = (at: number, left: number) => {
     if (at <= from || at >= to) return;
-    const both = fit(left, at - from) + fit(length - left, to - at);
+    const both = logLikelihood(left, at - from) + logLikelihood(length - left, to - at);
     if (both > best.fit) best = { fit: both, at, left };
   };
   // A few hundred candidates are enough, because the halves are examined again.
@@ -54,6 +54,6 @@ function split({ from, to, seen }: Span, threshold: number): [Span, Span] | null
 }
 
 /** Returns the log-likelihood of `seen` among `blocks` at their own density, less a linear term. */
-function fit(seen: number, blocks: number): number {
+function logLikelihood(seen: number, blocks: number): number {
   return seen > 0 ? seen * ln(seen / blocks) : 0;
 }
