@@ -145,7 +145,7 @@ test.each([
   const world = buildWorld(scenario, 1);
   world.sim.run(scenario.duration);
   const [fixed] = runSeconds([{ ...scenario, duration: 1 }]);
-  const ratio = (runSeconds([scenario])[0]! - fixed!) / workOf(world);
+  const ratio = (runSeconds([scenario])[0]! - fixed!) / workOf(world, scenario);
   expect(Math.abs(ratio - 1)).toBeLessThan(0.15);
 });
 
