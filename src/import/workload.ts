@@ -29,6 +29,8 @@ export interface ColumnFigures {
   readonly width: number | null;
   readonly nullFraction: number | null;
   readonly correlation: number | null;
+  /** most_common_freqs, in descending order. */
+  readonly frequencies?: readonly number[] | null;
 }
 
 /** The top-level statements of one database over a period. */

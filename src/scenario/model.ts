@@ -11,6 +11,7 @@ import type { SemiSyncSettings } from '../replication/semi-sync.ts';
 import type { ComponentFields, ComponentTarget, Fault, FaultKind } from './catalog-types.ts';
 import type { Comparison } from './checks/expression.ts';
 import type { DurationSpec } from './duration-spec.ts';
+import type { Measured } from './measured-model.ts';
 import type { Profile } from './profile-model.ts';
 import type { ScenarioFile } from './schema/root.ts';
 import type { Workload } from './workload-model.ts';
@@ -44,6 +45,7 @@ export interface Scenario extends ComponentFields {
   /** The destination of archived WAL segments; null if the file specifies none. */
   readonly archive: ArchiveTarget | null;
   readonly workload: Workload;
+  readonly measured?: Measured;
   /** In file order. */
   readonly faults: readonly Fault[];
   readonly observe: readonly Comparison[];

@@ -9,6 +9,7 @@ import { checkUnplanned } from '../sql/compile/shards/unplanned-rules.ts';
 import { tableDefinitions } from '../sql/compile/tables/definitions.ts';
 import { type Parsed, parseScript } from '../sql/script/parse.ts';
 import { PLAN_CACHE_MODE } from '../sql/script/planner-settings.ts';
+import type { Program } from '../sql/script/program.ts';
 import { sqlScript } from '../sql/script/script.ts';
 import { builtinScript, pgbenchTables } from '../workload/pgbench.ts';
 import { REREAD, rereadScript } from '../workload/reread.ts';
@@ -18,6 +19,7 @@ import type { Finding } from './problem.ts';
 import { plannedScripts } from './resolve/workload/pgbench-plans.ts';
 import { predefinedOf, scriptFindings, scriptsOf } from './resolve/workload/scripts.ts';
 import { distributedTables, distributionIn, heldTables } from './table-shares.ts';
+import type { FittedStatements } from './workload-model.ts';
 
 /** Parses every script in use. Scripts on a user-defined schema use Postgres's plans. */
 export function readScripts(scenario: Scenario, asTrees = false): ReadonlyMap<string, Parsed> {
@@ -116,7 +118,10 @@ export function buildScripts(scenario: Scenario): Map<string, Script> {
     }
     const parsed = sharded ? withDirectRoutes(read.get(name)!, sharded) : read.get(name)!;
     if (!parsed.ok) scripts.set(name, unusable(name, scripts.size));
-    else scripts.set(name, sqlScript(name, scripts.size, parsed.program, spec.readOnly));
+    else {
+      const program = withCosts(parsed.program, workload.fitted);
+      scripts.set(name, sqlScript(name, scripts.size, program, spec.readOnly));
+    }
   }
   for (const { name, readPreference } of scenario.workload.transactions.values()) {
     if (readPreference) scripts.set(name, { readPreference, ...scripts.get(name)! });
@@ -124,6 +129,18 @@ export function buildScripts(scenario: Scenario): Map<string, Script> {
   const rereads = [...scenario.workload.clients.values()].some(({ reread }) => reread > 0);
   if (rereads) scripts.set(REREAD, rereadScript(scripts.size));
   return scripts;
+}
+
+/** Gives each statement the CPU costs that were fitted to it. */
+function withCosts(program: Program, fitted: FittedStatements | undefined): Program {
+  if (fitted === undefined) return program;
+  const commands = program.commands.map((command) => {
+    if (command.kind !== 'statement') return command;
+    const { origin } = command;
+    const costs = fitted.costs.get(origin.name ?? '') ?? fitted.general;
+    return { ...command, origin: { ...origin, costs } };
+  });
+  return { ...program, commands };
 }
 
 /** Returns a placeholder for a script that no client runs. */

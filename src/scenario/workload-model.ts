@@ -1,7 +1,9 @@
 import type { Nanoseconds } from '../kernel/time.ts';
+import type { StatementCosts } from '../postgres/executor/statement-costs.ts';
 import type { TransactionSettings } from '../postgres/protocol/statement.ts';
 import type { TlsOptions } from '../postgres/protocol/tls.ts';
 import type { ReadPreference } from '../routing/read-routing.ts';
+import type { ParameterFit } from '../sql/compile/parameters.ts';
 import type { PartitionManager } from '../sql/compile/partitions/managers.ts';
 import type { PlanAnswer } from '../sql/compile/request.ts';
 import type { DataLayout } from '../sql/compile/shards/layout.ts';
@@ -31,7 +33,16 @@ export interface Workload {
   /** Present if a component shards the tables. */
   readonly layout?: DataLayout;
   readonly transactions: ReadonlyMap<string, TransactionSpec>;
+  readonly fitted?: FittedStatements;
   readonly clients: ReadonlyMap<string, ClientGroup>;
+}
+
+/** `workload.statements` and `workload.costs`. The maps are by statement name. */
+export interface FittedStatements {
+  /** The costs of a statement that has none of its own. */
+  readonly general: StatementCosts;
+  readonly costs: ReadonlyMap<string, StatementCosts>;
+  readonly parameters: ReadonlyMap<string, ParameterFit>;
 }
 
 /** The options of `pgbench -i`. */

@@ -2,6 +2,8 @@
  * What a proxy can know about a statement without parsing it: its prepared statement's name, and
  * the state that it leaves in, or expects of, the server's session.
  */
+
+import type { StatementCosts } from '../executor/statement-costs.ts';
 import { PLAIN } from '../executor/statement-rows.ts';
 import type { Statement, Verb } from './statement.ts';
 
@@ -30,6 +32,9 @@ export interface StatementOrigin extends SessionState {
   readonly sql: string;
   /** The name in PREPARE, EXECUTE or DEALLOCATE; null for other statements. */
   readonly sqlName: string | null;
+  /** The name in a comment above the statement. */
+  readonly name?: string;
+  readonly costs?: StatementCosts;
 }
 
 const STATELESS: SessionState = { creates: 0, needs: 0, ends: 0 };

@@ -89,7 +89,11 @@ function networkOf(given: MachineFile, instance: Instance | null) {
   };
 }
 
-function instanceOf(context: Context, path: Path, name: string | undefined): Instance | null {
+export function instanceOf(
+  context: Context,
+  path: Path,
+  name: string | undefined,
+): Instance | null {
   if (name === undefined) return null;
   const found = findInstance(name);
   if (found === null) {

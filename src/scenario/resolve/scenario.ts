@@ -20,6 +20,7 @@ import { resolveFaults } from './faults.ts';
 import { resolveHardware } from './hardware.ts';
 import { Hosts } from './hosts.ts';
 import { checkIntervals } from './intervals.ts';
+import { resolveMeasured } from './measured.ts';
 import { resolveNetwork } from './network.ts';
 import { withParameterGroups } from './parameter-groups.ts';
 import { resolveServers } from './servers.ts';
@@ -40,6 +41,7 @@ export function resolveScenario(context: Context): Scenario {
   checkIntervals(context, duration);
   const topology = resolveTopology(context, duration);
   const faults = resolveFaults(context, topology, duration);
+  const measured = resolveMeasured(context);
   return {
     name: file.name ?? 'scenario',
     title: file.title ?? file.name ?? 'scenario',
@@ -48,6 +50,7 @@ export function resolveScenario(context: Context): Scenario {
     duration,
     warmup: file.warmup ?? 0,
     ...topology,
+    ...(measured && { measured }),
     faults,
     ...judgementOf(
       context,

@@ -11,6 +11,7 @@ import {
   simulation,
   start,
 } from './machines.ts';
+import { measured } from './measured.ts';
 import { sizeSection } from './size.ts';
 import { count, duration, name, named, optional, section, text } from './values.ts';
 import { workload } from './workload.ts';
@@ -203,6 +204,10 @@ export const scenarioSchemaWith = (catalog: CatalogSchemas) =>
     faults: optional(
       faultsWith(catalog.faults),
       'the faults to inject, each written as {at: 60s, crash: pg1}',
+    ),
+    measured: optional(
+      measured,
+      "a real server's measurements, which `pgherd fit` and `pgherd verify` compare with",
     ),
     ...checks(catalog),
   });

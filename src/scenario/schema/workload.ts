@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { countOrCurve, jobTimes, rateOrCurve, timeOfDay } from './load.ts';
+import { fittedCosts, fittedStatement } from './measured.ts';
 import {
   amount,
   count,
@@ -475,5 +476,10 @@ export const workload = section('workload', {
     "named transactions, each the text of a pgbench script or a map; default pgbench's " +
       'builtin scripts',
   ),
+  statements: optional(
+    named(fittedStatement),
+    'the parameters and CPU times of single statements, by the name in `-- name: NAME`',
+  ),
+  costs: optional(fittedCosts, 'factors for the CPU times of all statements in scripts'),
   clients: optional(named(clients), 'named groups of identical clients; at least one is needed'),
 });

@@ -33,6 +33,14 @@ export const parameterSchema = z.object({
 /** How a parameter gets its value. */
 export type ParameterDraw = z.output<typeof parameterSchema>;
 
+/** How a statement's `$n` parameters differ from the usual guess. Both are 1 by default. */
+export interface ParameterFit {
+  /** They select this many times the rows. */
+  readonly selectivityFactor: number;
+  /** Keys come from this share of the rows, the newest ones. */
+  readonly activeShare: number;
+}
+
 export type Parameter = Expression & { readonly draw?: ParameterDraw };
 
 export interface BoundParameters {

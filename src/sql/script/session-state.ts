@@ -14,6 +14,7 @@ import {
   TEMPORARY_TABLE,
 } from '../../postgres/protocol/session-state.ts';
 import type { Token, Tokens } from './lexer.ts';
+import { nameAbove } from './statement-names.ts';
 import { ROUND_TRIP } from './statements/session.ts';
 import type { Template } from './template.ts';
 
@@ -82,12 +83,14 @@ export class ScriptSessionState {
     const named = /^(?:prepare(?! transaction ')|execute|deallocate(?: prepare)?) (\S+)/.exec(
       words,
     );
+    const name = nameAbove(text, tokens[0]!.offset);
     return {
       creates: mask('creates'),
       needs: mask('needs'),
       ends: mask('ends'),
       sql: text.slice(tokens[0]!.offset, tokens.at(-1)!.offset).trim(),
       sqlName: named?.[1] ?? null,
+      ...(name !== null && { name }),
     };
   }
 

@@ -20,6 +20,7 @@ import { resolvePartitions } from './partitions.ts';
 import { pgbenchScriptProblems } from './pgbench-plans.ts';
 import { resolvePlans } from './plans.ts';
 import { predefinedOf, scriptFindings } from './scripts.ts';
+import { resolveFitted } from './statements.ts';
 
 type WorkloadFile = ScenarioFile['workload'];
 
@@ -33,6 +34,7 @@ export function resolveWorkload(context: Context, servers: Servers, hosts: Hosts
   const partitions = resolvePartitions(context, given, now);
   const pgbench = resolvePgbench(context, transactions);
   const layout = context.catalog.layout(context, servers);
+  const fitted = resolveFitted(context, transactions);
   const parts = { transactions, statistics, partitions, now, layout };
   const plans = resolvePlans(context, servers, parts);
   if (layout !== undefined) checkDistribution(context, layout, plans?.catalog);
@@ -48,6 +50,7 @@ export function resolveWorkload(context: Context, servers: Servers, hosts: Hosts
     distribute: new Map(naturalEntries(given.distribute ?? {})),
     ...(layout && { layout }),
     transactions,
+    ...(fitted && { fitted }),
     clients: resolveClients(context, servers, hosts, transactions),
   };
 }

@@ -1,0 +1,67 @@
+/**
+ * CPU costs that were fitted to a real server's measurements of a statement. They scale the work
+ * that the model does rather than replace it, so they still respond to another plan, protocol, cache
+ * or CPU. Times are those of the reference CPU.
+ */
+import type { Nanoseconds } from '../../kernel/time.ts';
+
+export interface StatementCosts {
+  /** Multiplies the time outside the executor's rows and pages, unless it is given below. */
+  readonly overheadFactor: number;
+  readonly planning: Nanoseconds | null;
+  /** The executor's time apart from rows and pages. */
+  readonly startup: Nanoseconds | null;
+  /** Multiplies the first `rowFactorLimit` of a call's time for rows and pages. */
+  readonly rowFactor: number;
+  readonly rowFactorLimit: Nanoseconds;
+  /** Multiplies the rest, and the copying of pages that were not in shared buffers. */
+  readonly generalRowFactor: number;
+}
+
+/** The CPU time of a backend's running statement. Its parallel workers add to it. */
+export class StatementCpu {
+  /** The unscaled time for rows and cached pages. */
+  rowTime: Nanoseconds = 0;
+  /** The time that execution has been charged, including its startup. */
+  execution: Nanoseconds = 0;
+  /** The time charged for planning, and for everything else before the executor starts. */
+  planning: Nanoseconds = 0;
+  overhead: Nanoseconds = 0;
+  private costs: StatementCosts | null = null;
+  private pageRead: Nanoseconds = 0;
+
+  /**
+   * Starts a statement whose first burst would take `whole`, of which `planning` and `startup` are
+   * parts. Returns the time to charge instead. `pageRead` is the time of copying one page.
+   */
+  begin(
+    costs: StatementCosts | null,
+    whole: Nanoseconds,
+    planning: Nanoseconds,
+    startup: Nanoseconds,
+    pageRead: Nanoseconds,
+  ): Nanoseconds {
+    this.costs = costs;
+    this.pageRead = pageRead;
+    this.rowTime = 0;
+    const factor = costs === null ? 1 : costs.overheadFactor;
+    this.planning = planning > 0 ? (costs?.planning ?? factor * planning) : 0;
+    this.execution = costs?.startup ?? factor * startup;
+    this.overhead = factor * Math.max(0, whole - planning - startup);
+    return costs === null ? whole : Math.round(this.overhead + this.planning + this.execution);
+  }
+
+  /** Returns the time to charge for `time` of work on rows and pages, which read `reads` pages. */
+  scaled(time: Nanoseconds, reads: number): Nanoseconds {
+    const { costs, rowTime: before } = this;
+    const onRows = Math.max(0, time - reads * this.pageRead);
+    this.rowTime += onRows;
+    let charged = time;
+    if (costs !== null) {
+      const within = Math.max(0, Math.min(onRows, costs.rowFactorLimit - before));
+      charged = Math.round(within * costs.rowFactor + (time - within) * costs.generalRowFactor);
+    }
+    this.execution += charged;
+    return charged;
+  }
+}

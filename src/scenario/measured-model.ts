@@ -1,0 +1,49 @@
+import type { Match } from '../measure/match.ts';
+
+/** What a real server measured. Times are in seconds, and null means that it does not say. */
+export interface Measurements {
+  /** The seconds that the counters cover; null if the rates are guesses. */
+  readonly periodSeconds: number | null;
+  /** The primary's CPU utilization, and the cores that it refers to. */
+  readonly cpuUtilization: number | null;
+  readonly cores: number | null;
+  /** The share of the execution time that belongs to databases outside the scenario. */
+  readonly otherDatabases: number;
+  readonly totals: MeasuredTotals;
+  /** By statement name. */
+  readonly statements: ReadonlyMap<string, MeasuredStatement>;
+}
+
+/** The `measured` section. */
+export interface Measured extends Measurements {
+  /** Null if the scenario has not been fitted. */
+  readonly match: Match | null;
+}
+
+/** The whole server, per second. */
+export interface MeasuredTotals {
+  readonly calls: number | null;
+  readonly executionTime: number | null;
+  readonly planningTime: number | null;
+  readonly buffers: number | null;
+  readonly walBytes: number | null;
+}
+
+/** The means of one call. */
+export interface MeasuredStatement {
+  /** The standby that ran it; null for the primary. */
+  readonly server: string | null;
+  /** Calls per second. */
+  readonly rate: number;
+  readonly rows: number | null;
+  readonly executionTime: number | null;
+  readonly minTime: number | null;
+  readonly ioTime: number | null;
+  /** The mean time of planning it once. */
+  readonly planningTime: number | null;
+  /** Pages hit or read, and those read. */
+  readonly buffers: number | null;
+  readonly reads: number | null;
+  readonly walBytes: number | null;
+  readonly fullPageImages: number | null;
+}

@@ -1,0 +1,89 @@
+/** Resolves the `measured` section, and judges the match that it records. */
+import { cpuSpeedOf } from '../../hardware/presets/cpu-speeds.ts';
+import { findInstance } from '../../hardware/presets/instances.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import { type Compared, type Match, matchOf } from '../../measure/match.ts';
+import type { Measured, MeasuredStatement, Measurements } from '../measured-model.ts';
+import type { ScenarioFile } from '../schema/root.ts';
+import type { Context } from './context.ts';
+import { instanceOf } from './hardware.ts';
+
+type MeasuredFile = NonNullable<ScenarioFile['measured']>;
+type StatementFile = NonNullable<MeasuredFile['statements']>[string];
+
+export function resolveMeasured(context: Context): Measured | undefined {
+  const given = context.file.measured;
+  if (given === undefined) return undefined;
+  const instance = instanceOf(context, ['measured'], given.instance);
+  const measurements = measurementsOf(given, instance?.vcpus);
+  if (measurements.cpuUtilization !== null && measurements.cores === null) {
+    const why = 'needs the size of the server; add measured.cores or measured.instance';
+    context.findings.problem(['measured', 'cpu_utilization'], why, { atKey: true });
+  }
+  return { ...measurements, match: given.model ? recordedMatch(measurements, given.model) : null };
+}
+
+/** The speed of the measured server's CPU, relative to the reference CPU. */
+export function measuredSpeed({ file }: Context): number {
+  const instance = findInstance(file.measured?.instance ?? '');
+  return (instance && cpuSpeedOf(instance)) ?? 1;
+}
+
+/** `vcpus` are those of the measured instance type. */
+export function measurementsOf(given: MeasuredFile, vcpus?: number): Measurements {
+  const { totals = {}, statements = {} } = given;
+  return {
+    periodSeconds: given.period_seconds ?? null,
+    cpuUtilization: given.cpu_utilization ?? null,
+    cores: given.cores ?? vcpus ?? null,
+    otherDatabases: given.other_databases ?? 0,
+    totals: {
+      calls: totals.calls ?? null,
+      executionTime: seconds(totals.execution_time),
+      planningTime: seconds(totals.planning_time),
+      buffers: totals.buffers ?? null,
+      walBytes: totals.wal_bytes ?? null,
+    },
+    statements: new Map(Object.entries(statements).map(([name, own]) => [name, statementOf(own)])),
+  };
+}
+
+function statementOf(given: StatementFile): MeasuredStatement {
+  const { buffers_hit: hits, buffers_read: reads } = given;
+  return {
+    server: given.server ?? null,
+    rate: given.calls,
+    rows: given.rows ?? null,
+    executionTime: seconds(given.execution_time),
+    minTime: seconds(given.min_time),
+    ioTime: seconds(given.io_time),
+    planningTime: seconds(given.planning_time),
+    buffers: hits === undefined ? null : hits + (reads ?? 0),
+    reads: reads ?? null,
+    walBytes: given.wal_bytes ?? null,
+    fullPageImages: given.full_page_images ?? null,
+  };
+}
+
+function recordedMatch(
+  { totals, cpuUtilization, cores, otherDatabases }: Measurements,
+  model: NonNullable<MeasuredFile['model']>,
+): Match {
+  const busy = model.busy_cores === undefined || cores === null ? null : model.busy_cores / cores;
+  const all = {
+    executionTime: compared(totals.executionTime, seconds(model.execution_time)),
+    planningTime: compared(totals.planningTime, seconds(model.planning_time)),
+    buffers: compared(totals.buffers, model.buffers ?? null),
+    walBytes: compared(totals.walBytes, model.wal_bytes ?? null),
+    cpuUtilization: compared(cpuUtilization, busy),
+  };
+  return matchOf(all, model.overlap ?? null, otherDatabases);
+}
+
+export function compared(server: number | null, model: number | null): Compared | null {
+  return server === null || model === null ? null : { server, model };
+}
+
+function seconds(time: number | undefined): number | null {
+  return time === undefined ? null : toSeconds(time);
+}

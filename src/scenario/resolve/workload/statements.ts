@@ -1,0 +1,59 @@
+/** Resolves `workload.statements` and `workload.costs`, which adjust statements by their names. */
+import type { StatementCosts } from '../../../postgres/executor/statement-costs.ts';
+import type { ParameterFit } from '../../../sql/compile/parameters.ts';
+import { statementNames } from '../../../sql/script/statement-names.ts';
+import { nearest } from '../../suggest.ts';
+import type { FittedStatements, TransactionSpec } from '../../workload-model.ts';
+import type { Context } from '../context.ts';
+import { measuredSpeed } from '../measured.ts';
+import { scriptsOf } from './scripts.ts';
+
+/** Returns undefined if the scenario has neither key. */
+export function resolveFitted(
+  context: Context,
+  transactions: ReadonlyMap<string, TransactionSpec>,
+): FittedStatements | undefined {
+  const { statements, costs } = context.file.workload;
+  if (statements === undefined && costs === undefined) return undefined;
+  const entries = Object.entries(statements ?? {});
+  warnOfUnused(context, Object.keys(statements ?? {}), transactions);
+  const speed = measuredSpeed(context);
+  const onReference = (time: number | undefined) => (time === undefined ? null : time * speed);
+  const { overhead_factor: overheadFactor = 1, row_factor: rowFactor = 1 } = costs ?? {};
+  const general: StatementCosts = {
+    overheadFactor: overheadFactor * speed,
+    planning: null,
+    startup: null,
+    rowFactor: rowFactor * speed,
+    rowFactorLimit: Number.POSITIVE_INFINITY,
+    generalRowFactor: rowFactor * speed,
+  };
+  const own = entries.map(([name, given]): [string, StatementCosts] => [
+    name,
+    {
+      ...general,
+      planning: onReference(given.planning_time),
+      startup: onReference(given.startup_time),
+      rowFactor: (given.row_factor ?? rowFactor) * speed,
+      rowFactorLimit: given.row_factor_limit ?? Number.POSITIVE_INFINITY,
+    },
+  ]);
+  const parameters = entries.map(([name, given]): [string, ParameterFit] => [
+    name,
+    { selectivityFactor: given.selectivity_factor ?? 1, activeShare: given.active_share ?? 1 },
+  ]);
+  return { general, costs: new Map(own), parameters: new Map(parameters) };
+}
+
+function warnOfUnused(
+  { findings }: Context,
+  names: readonly string[],
+  transactions: ReadonlyMap<string, TransactionSpec>,
+): void {
+  const known = scriptsOf(transactions).flatMap(({ text }) => statementNames(text));
+  for (const name of names.filter((each) => !known.includes(each))) {
+    const why = `has no effect, since no script has the line \`-- name: ${name}\` above a statement`;
+    const hints = { atKey: true, nearest: nearest(name, known) };
+    findings.warning('unused-definition', ['workload', 'statements', name], why, hints);
+  }
+}

@@ -1,0 +1,110 @@
+/** The keys that `pgherd import` and `pgherd fit` write: measurements, and what is fitted to them. */
+import {
+  amount,
+  count,
+  duration,
+  factor,
+  flag,
+  fraction,
+  name,
+  named,
+  optional,
+  rate,
+  section,
+  text,
+} from './values.ts';
+
+const statement = section('a measured statement', {
+  server: optional(name, 'the standby that ran it; default the primary'),
+  calls: rate.describe('how often it ran'),
+  rows: optional(amount, 'the rows that one call returned or changed'),
+  execution_time: optional(duration, 'the mean execution time of a call'),
+  min_time: optional(duration, 'the execution time of the fastest call'),
+  io_time: optional(duration, 'the part of `execution_time` spent on reads and writes of pages'),
+  planning_time: optional(duration, 'the mean time of planning it once'),
+  buffers_hit: optional(amount, 'the pages that one call found in shared buffers'),
+  buffers_read: optional(amount, 'the pages that one call read into shared buffers'),
+  wal_bytes: optional(amount, 'the WAL of one call, without the commit record'),
+  full_page_images: optional(amount, 'the full-page images that one call logged'),
+});
+
+const totals = {
+  execution_time: optional(duration, 'the execution time of all statements, per second'),
+  planning_time: optional(duration, 'their planning time, per second'),
+  buffers: optional(amount, 'the pages that they hit or read, per second'),
+  wal_bytes: optional(amount, 'their WAL, per second'),
+};
+
+export const measured = section('measured', {
+  period_seconds: optional(
+    amount,
+    'the time that the counters cover; without it, rates are guesses',
+  ),
+  instance: optional(
+    text,
+    'the instance type of the measured server, to whose CPU the fitted times refer; default one ' +
+      'with the speed of m7a',
+  ),
+  cpu_utilization: optional(fraction, "the primary's CPU utilization, as a share of all its cores"),
+  cores: optional(
+    count(1),
+    'the cores that `cpu_utilization` refers to; default those of `instance`',
+  ),
+  other_databases: optional(
+    fraction,
+    "the share of the server's execution time that went to databases which are not in the scenario",
+  ),
+  totals: optional(
+    section('measured totals', { calls: optional(rate, 'the calls of all statements'), ...totals }),
+    'the whole server, including statements that the scenario lacks',
+  ),
+  statements: optional(named(statement), 'means per call, by the name in `-- name: NAME`'),
+  model: optional(
+    section("the model's totals", {
+      ...totals,
+      busy_cores: optional(amount, "the primary's mean number of busy cores"),
+      overlap: optional(fraction, 'the share of execution time that fell on the same statements'),
+    }),
+    'what the scenario gave under the measured load when it was last fitted',
+  ),
+});
+
+export const fittedStatement = section('a statement', {
+  selectivity_factor: optional(
+    factor,
+    'its `$n` parameters select this many times the rows that they otherwise would; default 1',
+  ),
+  active_share: optional(
+    fraction,
+    'its `$n` keys come from this share of the rows, the newest ones; default 100%',
+  ),
+  planning_time: optional(duration, 'the CPU time of planning it once; default from its plan'),
+  startup_time: optional(
+    duration,
+    'the CPU time of one execution, apart from the work for its rows and pages; default from ' +
+      'its command',
+  ),
+  row_factor: optional(
+    factor,
+    'multiplies the CPU time for its rows and pages; default `costs.row_factor`',
+  ),
+  row_factor_limit: optional(
+    duration,
+    '`row_factor` applies to this much of the unscaled time in one call, and `costs.row_factor` ' +
+      'to the rest, as under a plan that reads far more; default no limit',
+  ),
+});
+
+export const fittedCosts = section('costs', {
+  row_factor: optional(factor, 'multiplies the CPU time for rows and pages; default 1'),
+  overhead_factor: optional(
+    factor,
+    "multiplies a statement's other CPU time: messages, parsing, planning, starting and " +
+      'committing; default 1',
+  ),
+  with_profile: optional(
+    flag,
+    'the factors were fitted on top of the statement costs of a hardware profile, which are ' +
+      'otherwise ignored so that they do not count twice; default off',
+  ),
+});
