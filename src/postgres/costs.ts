@@ -27,6 +27,9 @@ export interface StatementCost {
 export interface CostProfile {
   /** The terms for remote clients, TLS and large tables; `NO_LOAD` if absent. */
   readonly load?: LoadCosts;
+  /** Multipliers for the reference host's per-row and planning costs; see `FURTHER_ROWS`. */
+  readonly rowScale?: number | undefined;
+  readonly planningScale?: number | undefined;
   /** Receiving a message, answering it, and the dispatch between. */
   readonly message: Nanoseconds;
   readonly statements: Readonly<Record<MeasuredVerb, StatementCost>>;
@@ -151,8 +154,10 @@ export const DEFAULT_COSTS: CostProfile = {
  * Marginal CPU costs in nanoseconds, mostly per row after a statement's first. Measured on
  * PostgreSQL 15 (one EPYC core, 1,000,000 cached accounts, EXPLAIN ANALYZE without timing, minimum
  * of twelve) as the slope from 1 to 1,001 rows. Adjacent rows (BETWEEN): 80 ns read, 410 locked,
- * 2,770 updated, 320 deleted. Scattered rows (IN): 4,500 read. count(*): 45 ms. Other hosts are
- * scaled by their cost of a prepared single-row SELECT, including its message.
+ * 2,770 updated, 320 deleted. Scattered rows (IN): 4,500 read. count(*): 45 ms. On other hosts,
+ * `PLANNING_COSTS` follow the profile's `planningScale`, `STATEMENT_COSTS` the cost of a prepared
+ * single-row SELECT with its message, and the rest `rowScale`. That SELECT also stands in for a
+ * scale that the profile lacks.
  */
 export const FURTHER_ROWS = {
   select: 80,
@@ -293,6 +298,36 @@ export const FURTHER_ROWS = {
   copiedOut: 250,
 } as const;
 
+type Further = keyof typeof FURTHER_ROWS;
+
+const PLANNING_COSTS: readonly Further[] = [
+  'partitionedPlanned',
+  'partitionPlanned',
+  'indexPlanned',
+  'pathPlanned',
+  'rangePlanned',
+  'extremePlanned',
+  'foreignKeyPlanned',
+  'tableOpened',
+  'indexOpened',
+  'siblingRead',
+];
+
+/** Work that starts an executor or calls the kernel, as a short statement does. */
+const STATEMENT_COSTS: readonly Further[] = [
+  'fileOpened',
+  'partition',
+  'partitionMemory',
+  'worker',
+  'relationLocked',
+  'foreignKey',
+  'referenced',
+  'routineQuery',
+  'routineChange',
+  'decodedCommit',
+  'sentTransaction',
+];
+
 /** The client's 4096 rounds of SCRAM-SHA-256: its own CPU time, 2 to 5 ms. */
 export const SCRAM_CLIENT_TIME = 3 * MILLISECOND;
 
@@ -301,14 +336,15 @@ type ByVerb = Readonly<Record<Verb, Nanoseconds>>;
 /** A host's costs as a running server uses them: whole statements by command and protocol. */
 export interface Costs extends CostProfile {
   readonly load: LoadCosts;
+  readonly planningScale: number;
   /** CPU time of one statement on an open connection, without that of a commit which writes. */
   statement(verb: Verb, prepared: boolean): Nanoseconds;
   /** The planner's part of `statement` in the simple protocol. */
   planner(verb: Verb): Nanoseconds;
   /** The executor's part of `statement`. */
   executor(verb: Verb): Nanoseconds;
-  /** CPU time of one of `FURTHER_ROWS`. */
-  furtherRow(kind: keyof typeof FURTHER_ROWS): number;
+  /** CPU time of one of `FURTHER_ROWS`. It is fractional: round the sum before serving it. */
+  furtherRow(kind: Further): number;
   /** CPU time of redo after a crash. */
   redo(bytes: number): Nanoseconds;
   /** CPU time of replaying `records` WAL records on a standby. */
@@ -319,16 +355,26 @@ export function costsOf(profile: CostProfile): Costs {
   const prepared = table(profile, false);
   const simple = table(profile, true);
   const scale = oneSelect(profile) / oneSelect(DEFAULT_COSTS);
+  const { rowScale = scale, planningScale = scale } = profile;
+  const scaleOf = (kind: Further) => {
+    if (PLANNING_COSTS.includes(kind)) return planningScale;
+    return STATEMENT_COSTS.includes(kind) ? scale : rowScale;
+  };
+  const kinds = Object.keys(FURTHER_ROWS) as Further[];
+  const further = Object.fromEntries(
+    kinds.map((kind) => [kind, FURTHER_ROWS[kind] * scaleOf(kind)]),
+  );
   return {
     statement: (verb, isPrepared) => (isPrepared ? prepared[verb] : simple[verb]),
     executor: (verb) => Math.round(prepared[verb] - profile.message),
     planner: (verb) => Math.round((simple[verb] - prepared[verb]) * PLANNER_SHARE),
-    furtherRow: (kind) => FURTHER_ROWS[kind] * scale,
+    furtherRow: (kind) => further[kind]!,
     redo: (bytes) => Math.round(bytes * profile.redoPerByte),
     replay: (records, bytes) =>
       Math.round(records * profile.replayRecord + bytes * profile.replayPerByte),
     ...profile,
     load: profile.load ?? NO_LOAD,
+    planningScale,
   };
 }
 

@@ -9,10 +9,19 @@
  * Left out: rebuilding the generic plan after ANALYZE or DDL has invalidated it, and the first
  * executions of statements in functions, of foreign key checks and on pgbench's tables.
  */
+import type { Nanoseconds } from '../../kernel/index.ts';
+import type { Costs } from '../costs.ts';
 import type { IndexLock } from '../locking/held-locks.ts';
 import type { Opens } from '../partitioning/opening.ts';
 import type { Statement } from '../protocol/statement.ts';
 import { PLAIN } from './statement-rows.ts';
+
+/** CPU time on the reference host beyond that of a lookup by key. */
+export interface PlanningWork {
+  /** Parsing, analysis and rewriting. */
+  readonly analysis: Nanoseconds;
+  readonly planner: Nanoseconds;
+}
 
 /** What all executions of one SQL statement have in common. Its identity names the statement. */
 export interface PlanSource {
@@ -22,6 +31,7 @@ export interface PlanSource {
   readonly keepsGeneric: boolean;
   /** The partitions and indexes that building the generic plan opens; null if there are none. */
   readonly genericOpens: Opens | null;
+  readonly work: PlanningWork;
   /** Locks on other indexes, when the statement is planned and when its plan is cached. */
   readonly plannedLocks: readonly IndexLock[];
   readonly cachedLocks: readonly IndexLock[];
@@ -32,6 +42,19 @@ export interface StatementPlanning {
   readonly source: PlanSource;
   /** Returns the same execution under a custom plan; null if that does the same work. */
   readonly custom: (() => Statement | undefined) | null;
+}
+
+/** The CPU time of a statement's `PlanningWork` on this host; zero if its plan is cached. */
+export function planningCost({ planning, prepared }: Statement, costs: Costs): Nanoseconds {
+  if (prepared || planning === undefined) return 0;
+  const { analysis, planner } = planning.source.work;
+  return Math.round((analysis + planner) * costs.planningScale);
+}
+
+/** The part of `planningCost` that Postgres reports as planning time. */
+export function plannerCost({ planning, prepared }: Statement, costs: Costs): Nanoseconds {
+  if (prepared || planning === undefined) return 0;
+  return Math.round(planning.source.work.planner * costs.planningScale);
 }
 
 export class PlanCache {

@@ -145,7 +145,7 @@ class Gather {
     const { server } = leader;
     const wait = new WaitTimes(server.context.sim).enter(CPU);
     try {
-      yield server.host.cpu.serve(server.costs.furtherRow('worker'), server.group);
+      yield server.host.cpu.serve(Math.round(server.costs.furtherRow('worker')), server.group);
       const gather = this;
       const transaction = {
         critical: false,

@@ -1,4 +1,5 @@
 /** Runs a backend's plan-tree statements and accounts each statement's usage. */
+import { plannerCost, planningCost } from '../executor/plan-cache.ts';
 import { ACCESS_SHARE, type LockMode, ROW_EXCLUSIVE } from '../locking/lock-modes.ts';
 import type { LockOwner } from '../locking/lock-table.ts';
 import type { BackendMemory } from '../memory.ts';
@@ -68,13 +69,15 @@ export class PlannedStatements implements PlanHost {
   }
 
   /** Splits the time since the statement arrived between planning, execution and `transport`. */
-  parsed({ verb, prepared, usage }: Statement, isFirst: boolean, transport: number): void {
+  parsed(statement: Statement, isFirst: boolean, transport: number): void {
+    const { verb, prepared, usage } = statement;
     const { costs, context } = this.server;
     const { before } = this;
     const first = isFirst ? costs.firstQuery : 0;
-    const slowness =
-      (context.sim.now - before.at) / (costs.statement(verb, prepared) + first + transport);
-    const planner = (prepared ? 0 : costs.planner(verb)) + first * FIRST_PLANNING;
+    const burst = costs.statement(verb, prepared) + planningCost(statement, costs);
+    const slowness = (context.sim.now - before.at) / (burst + first + transport || 1);
+    const planner =
+      (prepared ? 0 : costs.planner(verb) + plannerCost(statement, costs)) + first * FIRST_PLANNING;
     const executor = costs.executor(verb) + first * (1 - FIRST_PLANNING);
     usage!.planning += Math.round(planner * slowness);
     usage!.execution += Math.round(executor * slowness);

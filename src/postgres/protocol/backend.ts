@@ -16,7 +16,7 @@ import {
 } from '../../kernel/index.ts';
 import { Cursors, isOfCursors } from '../commands/cursors.ts';
 import { Executor } from '../executor/executor.ts';
-import { PlanCache } from '../executor/plan-cache.ts';
+import { PlanCache, planningCost } from '../executor/plan-cache.ts';
 import { reportResult } from '../executor/result-row.ts';
 import { applyEffects, lockNotifyQueue } from '../executor/session-effects.ts';
 import { StatementSort } from '../executor/sort.ts';
@@ -339,7 +339,8 @@ export class Backend implements LockClient {
     // One read and one write of the socket serve a whole batch.
     const isShared = this.batch !== null && this.batch.batch.started.length > 1;
     const socket = isShared ? -Math.round(costs.message) : this.transportCost;
-    const cost = Math.max(0, costs.statement(verb, prepared) + socket);
+    const cost =
+      Math.max(0, costs.statement(verb, prepared) + socket) + planningCost(statement, costs);
     if (verb === 'commit') return hasXid && !isAborted ? cost + costs.commit : cost;
     const commit = statement.commit !== null && !inBlock ? costs.commit : 0;
     if (!takesSnapshot(statement)) return cost;

@@ -5,6 +5,7 @@
 import type { Nanoseconds } from '../../kernel/index.ts';
 import { isThere } from '../executor/conflicts.ts';
 import type { Executor } from '../executor/executor.ts';
+import { planningCost } from '../executor/plan-cache.ts';
 import type { Statement } from './statement.ts';
 
 /** The value of a figure that the model does not know. It makes every sum unknown too. */
@@ -77,7 +78,8 @@ export class StatementMeter {
     const { buffers, walBytes } = executor.wait;
     const { verb, prepared, usage } = statement;
     const { costs } = executor.server;
-    const share = Math.min(1, costs.executor(verb) / (costs.statement(verb, prepared) || 1));
+    const burst = costs.statement(verb, prepared) + planningCost(statement, costs);
+    const share = Math.min(1, costs.executor(verb) / (burst || 1));
     const planning = usage === null ? 0 : executor.planned.planningSinceParsed(usage);
     const rest = Math.max(0, this.clock.now - before.parsedAt - planning);
     result.executionTime = share * (before.parsedAt - before.at) + rest;

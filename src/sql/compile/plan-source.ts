@@ -6,6 +6,7 @@ import { ACCESS_SHARE, ROW_EXCLUSIVE, ROW_SHARE } from '../../postgres/locking/l
 import type { Template } from '../script/template.ts';
 import { ancestorsOf, openedBy } from './partitions/opened-relations.ts';
 import { nodesOf, type PlanNode } from './plan.ts';
+import { planningWorkOf } from './planning-work.ts';
 import type { PlannedWorld } from './tables/planned-tables.ts';
 
 /** plancache.c: choose_custom_plan. */
@@ -32,6 +33,7 @@ export function planSourceOf(world: PlannedWorld, choice: PlanChoice): PlanSourc
     customPlans: customPlansOf(choice),
     keepsGeneric: kept === generic,
     genericOpens: opened && { simple: opened, prepared: opened },
+    work: planningWorkOf(world, custom),
     plannedLocks: indexLocksOf(world, custom, true),
     cachedLocks: indexLocksOf(world, kept, false),
   };

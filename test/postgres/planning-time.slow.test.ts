@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { plannedMetrics } from '../helpers/planned-metrics.ts';
+import { planningServer } from '../helpers/planning-server.ts';
+
+const server = planningServer();
+
+const TABLES = ['a', 'b', 'c', 'd'];
+const chain = (tables) => {
+  const joins = TABLES.slice(1, tables).map(
+    (name, i) => `JOIN ${name} ON ${name}.id = ${TABLES[i]}.next`,
+  );
+  return `SELECT * FROM a ${joins.join(' ')} WHERE a.id = $1;`;
+};
+const transactions = {
+  one: chain(1),
+  two: chain(2),
+  four: chain(4),
+  indexed: 'SELECT * FROM wide WHERE id = $1;',
+  subquery: 'SELECT (SELECT next FROM b WHERE b.id = a.next) FROM a WHERE id = $1;',
+};
+
+async function medians(protocol, costs = {}) {
+  const metrics = await plannedMetrics(server(), {
+    duration: '2s',
+    warmup: '1s',
+    hardware: { db: { profile: { costs, processor: { cache_refill: 0, context_switch: '0us' } } } },
+    servers: { main: { hardware: 'db' } },
+    workload: {
+      schema: `${TABLES.map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, next int);`).join('')}
+        CREATE TABLE wide (id int PRIMARY KEY, x int UNIQUE, y int UNIQUE);`,
+      statistics: Object.fromEntries([...TABLES, 'wide'].map((name) => [name, { rows: 5000 }])),
+      transactions,
+      clients: {
+        app: {
+          count: 1,
+          rate: '500/s',
+          run: Object.fromEntries(Object.keys(transactions).map((name) => [name, 1])),
+          connect: 'main',
+          protocol,
+        },
+      },
+    },
+  });
+  return (name, metric = 'planning_time') => metrics[`transactions.${name}.${metric}.p50`];
+}
+
+test('planning grows faster than the number of tables, but not for a lookup by key', async () => {
+  const of = await medians('extended');
+  expect(of('indexed') / of('one')).toBeCloseTo(1, 1);
+  expect(of('subquery')).toBeGreaterThan(1.5 * of('one'));
+  expect(of('two')).toBeGreaterThan(2 * of('one'));
+  expect(of('four')).toBeGreaterThan(2 * of('two'));
+});
+
+test('a cached plan saves the planning, which is not counted as execution', async () => {
+  const [planned, cached] = [await medians('extended'), await medians('prepared')];
+  expect(cached('four')).toBeLessThan(1e-6);
+  expect(planned('four', 'execution_time') / cached('four', 'execution_time')).toBeCloseTo(1, 1);
+  const saved = planned('four', 'latency') - cached('four', 'latency');
+  expect(saved).toBeGreaterThan(planned('four'));
+});
