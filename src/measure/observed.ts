@@ -336,6 +336,8 @@ export interface Observed {
   readonly postgresVersion: number;
   readonly warmup: Nanoseconds;
   readonly duration: Nanoseconds;
+  /** Whether the offered load changes after the warm-up. */
+  readonly loadVaries?: boolean;
   /** Everything that the run is billed for. */
   readonly charges: readonly Charge[];
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
+import { pageUseOf } from '../../src/run/build/warm-start.ts';
 import { buildWorld } from '../../src/run/build/world.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { planned } from '../helpers/planned.ts';
@@ -61,7 +62,42 @@ workload:
     ['separated storage', lookUps(RANGE, 'pg1: {storage: {kind: neon}}')],
   ])('%s', (_, text) => expectAgreement(load(text), load(COLD + text)));
 
+  test('hashed popular keys cause as many disk reads as later in the same run', () => {
+    const scenario = load(lookUps('1 + abs(hash(random_zipfian(1, 600000, 1.2))) % 600000'));
+    const [first, late] = [misses(scenario, 0, 2), misses(scenario, 14, 18)];
+    expect(Math.abs(first.storage / late.storage - 1)).toBeLessThan(0.2);
+  });
+
   const postgres = planningServer();
+  test('other hardware shares the pilots of a planned load, and gets the same pages', async () => {
+    const on = (hardware, buffers) => `
+duration: 10s
+hardware: {db: ${hardware}}
+postgresql: {shared_buffers: ${buffers}}
+servers: {pg1: {}}
+workload:
+  schema: CREATE TABLE notes (id int PRIMARY KEY, body text);
+  statistics: {notes: {rows: 1M, columns: {body: {width: 500}}}}
+  transactions:
+    read: |
+      \\set n random(1, 40000)
+      SELECT body FROM notes WHERE id = :n;
+  clients: {app: {count: 4, rate: 500/s, run: read}}
+`;
+    const small = await planned(postgres(), on('{cores: 1, memory: 128MB, disk: gp3}', '8MB'));
+    const other = await planned(postgres(), on('{cores: 8, memory: 256MB, speed: 2}', '64MB'));
+    const large = { ...other, workload: small.workload };
+    let pilots = 0;
+    const usesIn = (scenario) =>
+      pageUseOf(scenario, (alone, seed, scripts) => {
+        pilots++;
+        return buildWorld(alone, seed, scripts);
+      })('pg1', true);
+    expect(usesIn(large)).toEqual(usesIn(small));
+    expect(pilots).toBe(1);
+    for (const each of [small, large]) expect(misses(each, 0, 1).storage).toBeLessThan(0.02);
+  });
+
   test('an unused table, random inserts, a rare scan and groups of unequal rates', async () => {
     const text = `${SMALL}
 servers: {pg1: {}}

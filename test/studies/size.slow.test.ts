@@ -144,6 +144,29 @@ test('an outage that outlasts the run misses its limit', async () => {
   expect(sizing.nearestMiss.reason).toBe('misses outage.write.ongoing == 0');
 }, 300_000);
 
+test('a scenario with a fault has the bill and the latency of normal running', async () => {
+  const withFaults = (faults) => `
+duration: 12s
+warmup: 1s
+network: {zones: {a: us-east-1, b: us-east-1}}
+hardware: {db: {instance: m7g.medium}}
+servers: {pg1: {zone: a}, pg2: {zone: b, standby_of: pg1}}
+workload:
+  pgbench: {scale: 2}
+  clients: {app: {zone: b, count: 8, rate: 150/s, run: simple-update, connect: pg1}}
+faults: [${faults}]
+slo: [outage.write < 30s]
+size: {instances: [m7g.medium], disks: [gp3], replicas: 1}`;
+  const text = withFaults('{at: 6s, power_off: pg1, for: 3s}');
+  const [faulty, calm] = [text, withFaults('')].map((each) => simulate(runOf(each)).metrics);
+  for (const name of ['cost.zone_traffic', 'cost.per_million_transactions'])
+    expect(Math.abs(faulty[name] / calm[name] - 1), name).toBeLessThan(0.1);
+  const { current, winner } = await size(text);
+  expect(current.monthly).toBe(faulty['cost.monthly']);
+  expect(faulty['latency.p99']).toBeGreaterThan(10 * calm['latency.p99']);
+  expect(winner.load.latencyP99).toBeLessThan(2 * calm['latency.p99']);
+}, 300_000);
+
 test('disks are sized for the rows that the load adds', async () => {
   const inserting = (choices) => `
 duration: 10s

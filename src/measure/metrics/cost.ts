@@ -1,12 +1,14 @@
-import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import { type Nanoseconds, SECOND, toSeconds } from '../../kernel/time.ts';
 import { type Charge, COST_CATEGORIES, type CostCategory, type Usage } from '../charges.ts';
-import type { MetricDefinition, MetricFamily, MetricSheet } from '../family.ts';
+import type { MetricDefinition, MetricFamily } from '../family.ts';
 import type { Observed } from '../observed.ts';
 import type { BillItem } from '../result.ts';
 
 /** Cloud providers turn an hourly price into a monthly one with 730 hours. */
 export const HOURS_PER_MONTH = 730;
 const SECONDS_PER_MONTH = HOURS_PER_MONTH * 3600;
+/** Usage is measured up to the first fault if that leaves at least this much time. */
+const SHORTEST_WINDOW: Nanoseconds = 2 * SECOND;
 
 const CATEGORY_DOCS: Readonly<Record<CostCategory, string>> = {
   instances: 'the instances of servers, of an HA manager’s own hosts and of those under `hosts`',
@@ -28,30 +30,47 @@ function dollars(name: string, doc: string): MetricDefinition {
 }
 
 /** Starts measuring a usage now. The returned function gives its quantity for one month. */
-function startMeter(usage: Usage, run: Observed): (sheet: MetricSheet) => number {
+function startMeter(usage: Usage, run: Observed): (elapsed: Nanoseconds) => number {
   switch (usage.kind) {
     case 'fixed':
       return () => usage.quantity;
     case 'level':
-      return ({ values }) => usage.read(values);
+      return () => 0;
     case 'counter': {
       const before = usage.read();
-      return ({ elapsed }) => perMonth(usage.read() - before, elapsed);
+      return (elapsed) => perMonth(usage.read() - before, elapsed);
     }
     case 'estimate': {
       const since = usage.start();
-      return ({ elapsed }) => perMonth(since(), elapsed);
+      return (elapsed) => perMonth(since(), elapsed);
     }
     case 'cpu-surplus': {
       const { cpu, cores } = run.hosts.find(({ name }) => name === usage.host)!;
       const { served, offered: offeredBefore = 0 } = cpu;
-      return ({ elapsed }) => {
+      return (elapsed) => {
         const offered = (cpu.offered ?? elapsed * cores) - offeredBefore;
         const utilization = offered > 0 ? (cpu.served - served) / offered : 0;
         return Math.max(0, utilization - usage.baseline) * usage.vcpus * HOURS_PER_MONTH;
       };
     }
   }
+}
+
+/** What a month uses: the quantity of each charge (0 for a level), and the transactions. */
+interface Month {
+  readonly quantities: readonly number[];
+  readonly transactions: number;
+}
+
+/** Starts measuring all charges now. The returned function extrapolates the time since. */
+function startMonth(run: Observed): (elapsed: Nanoseconds) => Month {
+  const { acknowledged } = run.workload;
+  const before = acknowledged.count;
+  const meters = run.charges.map(({ usage }) => startMeter(usage, run));
+  return (elapsed) => ({
+    quantities: meters.map((meter) => meter(elapsed)),
+    transactions: perMonth(acknowledged.count - before, elapsed),
+  });
 }
 
 function perMonth(amount: number, elapsed: Nanoseconds): number {
@@ -80,7 +99,10 @@ function total(amounts: readonly (number | null)[]): number | null {
   return amounts.includes(null) ? null : amounts.reduce<number>((sum, each) => sum + each!, 0);
 }
 
-/** The monthly bill, by item and by category, and the cost per transaction at this load. */
+/**
+ * The monthly bill, by item and by category, and the cost per transaction at this load. A fault
+ * does not recur all month, so at a constant load usage counts only until the first one.
+ */
 export const costFamily: MetricFamily = {
   metrics: [
     dollars(
@@ -97,17 +119,27 @@ export const costFamily: MetricFamily = {
     ),
   ],
   measure: (run) => {
-    const topic = run.workload.acknowledged;
-    const startAll = () => run.charges.map(({ usage }) => startMeter(usage, run));
-    let before = topic.count;
-    let meters = startAll();
+    const start = () => ({ at: run.clock.now, monthAfter: startMonth(run) });
+    let window = start();
+    // Undefined until the first fault, and null if the time before it cannot stand for a month.
+    let beforeFaults: Month | null | undefined;
+    run.faults.began.observe(() => {
+      if (beforeFaults !== undefined) return;
+      const elapsed = run.clock.now - window.at;
+      const isTypical = elapsed >= SHORTEST_WINDOW && !run.loadVaries;
+      beforeFaults = isTypical ? window.monthAfter(elapsed) : null;
+    });
     return {
       restart: () => {
-        before = topic.count;
-        meters = startAll();
+        window = start();
+        beforeFaults = undefined;
       },
       report: (sheet) => {
-        const items = run.charges.map((charge, i) => itemOf(charge, meters[i]!(sheet)));
+        const { quantities, transactions } = beforeFaults ?? window.monthAfter(sheet.elapsed);
+        const items = run.charges.map((charge, i) => {
+          const { usage } = charge;
+          return itemOf(charge, usage.kind === 'level' ? usage.read(sheet.values) : quantities[i]!);
+        });
         const amounts = COST_CATEGORIES.map((category) => {
           const own = items.filter((each) => each.category === category && each.quantity > 0);
           const amount = total(own.map(({ monthly }) => monthly));
@@ -116,7 +148,6 @@ export const costFamily: MetricFamily = {
           return amount;
         });
         const monthly = total(amounts);
-        const transactions = perMonth(topic.count - before, sheet.elapsed);
         sheet.put('cost.monthly', monthly);
         const each = monthly !== null && transactions > 0 ? (monthly / transactions) * 1e6 : null;
         sheet.put('cost.per_million_transactions', each);

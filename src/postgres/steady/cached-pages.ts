@@ -77,8 +77,9 @@ export class CachedPages {
       for (const page of some) if (pages.length < capacity) pages.push(page);
     };
     const used = this.groups.filter(({ group }) => group.rate > 0);
+    const targets = popularFirst(used, (each) => reached(each, time));
     for (const [i, each] of used.entries()) {
-      fill(each, reached(each, time));
+      fill(each, targets[i]!);
       copy(each.buffered.slice(0, copies[i]));
     }
     for (const each of used) fill(each, each.group.size);
@@ -111,6 +112,26 @@ export class CachedPages {
     }
     return added;
   }
+}
+
+/**
+ * Returns the pages to cache of each group, most used first, with a skewed span's share given to
+ * its most used groups. Pages that a pilot saw equally often still differ in popularity. A real
+ * cache keeps the popular ones, so a random part of each group would miss more often.
+ */
+function popularFirst(groups: readonly Drawn[], wanted: (each: Drawn) => number): number[] {
+  const spare = new Map<object | null, number>();
+  for (const each of groups) {
+    const { skewedSpan } = each.group;
+    spare.set(skewedSpan, (spare.get(skewedSpan) ?? 0) + wanted(each) - each.count);
+  }
+  return groups.map((each) => {
+    const { skewedSpan, size } = each.group;
+    if (skewedSpan === null) return wanted(each);
+    const more = Math.min(size - each.count, spare.get(skewedSpan)!);
+    spare.set(skewedSpan, spare.get(skewedSpan)! - more);
+    return each.count + more;
+  });
 }
 
 /** Returns the probability that a page is cached if it is used `uses` times per retention time. */

@@ -16,8 +16,10 @@ export interface RangeUse {
   readonly from: number;
   readonly to: number;
   readonly accesses: number;
-  /** Set for sequential scans. One through a `ring` leaves nothing in shared buffers. */
-  readonly scan?: 'ring' | 'plain';
+  /** Set for sequential scans. */
+  readonly isScan?: true;
+  /** Whether some of the blocks are clearly more popular than others. */
+  readonly isSkewed?: boolean;
 }
 
 /** The expected accesses to a file's blocks. A block gets the sum of all entries that cover it. */
@@ -54,7 +56,7 @@ interface Tally {
   readonly seen: Map<number, Sighting>;
   /** The blocks in `seen` that were reached directly after their predecessor. */
   followers: number;
-  readonly scan: { from: number; to: number; accesses: number; hasRing: boolean };
+  readonly scan: { from: number; to: number; accesses: number };
 }
 
 export function filesOf(tables: readonly Table[]): RelationFile[] {
@@ -80,7 +82,7 @@ export class PageCensus {
     this.sim = sim;
     this.rounds = rounds;
     for (const { relation, pages, inner } of filesOf(tables)) {
-      const scan = { from: pages, to: 0, accesses: 0, hasRing: false };
+      const scan = { from: pages, to: 0, accesses: 0 };
       this.files.set(relation, { pages, inner: inner(), seen: new Map(), followers: 0, scan });
     }
   }
@@ -107,7 +109,7 @@ export class PageCensus {
   }
 
   /** Counts an access by a sequential scan. */
-  countScanned(page: TablePage, hasRing: boolean): void {
+  countScanned(page: TablePage): void {
     this.accesses++;
     const file = this.files.get(fileOf(page));
     const block = blockOf(page);
@@ -116,7 +118,6 @@ export class PageCensus {
     scan.from = Math.min(scan.from, block);
     scan.to = Math.max(scan.to, block + 1);
     scan.accesses++;
-    scan.hasRing = hasRing;
   }
 
   /** Returns the expected accesses in a pilot like this one. */
@@ -138,7 +139,7 @@ export class PageCensus {
     const accesses = scan.accesses / (scan.to - scan.from);
     const isCut = this.rounds() < 1 || accesses < 2;
     const { from, to } = isCut ? { from: 0, to: pages } : scan;
-    return [{ from, to, accesses, scan: scan.hasRing ? 'ring' : 'plain' }];
+    return [{ from, to, accesses, isScan: true }];
   }
 }
 
@@ -162,7 +163,7 @@ function useOf({ pages, inner, seen, followers }: Tally) {
     }
     const { expected, once, isSkewed } = estimate(Array.from(span.seen, countOf), to - from);
     const accesses = expected(0);
-    ranges.push({ from, to, accesses });
+    ranges.push({ from, to, accesses, isSkewed });
     if (isSkewed) unresolved += once;
     for (const block of span.seen) {
       const more = expected(countOf(block)) - accesses;

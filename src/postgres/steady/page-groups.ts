@@ -1,5 +1,6 @@
 /** Divides all pages of a database into groups that a load reaches equally often. */
 import { coprimeNear } from '../buffers/buffer-pool.ts';
+import { scansThroughRing } from '../buffers/rings.ts';
 import type { Table } from '../heap/relation.ts';
 import { type FileUse, filesOf, type RelationFile } from './page-census.ts';
 
@@ -15,21 +16,35 @@ export interface PageGroup {
   /** Accesses per page and second: all, and those that keep a page in shared buffers. */
   readonly rate: number;
   readonly bufferedRate: number;
+  /** The same object for the groups of one span with scattered popular pages; otherwise null. */
+  readonly skewedSpan: object | null;
   /** Returns another of its blocks; call it at most `size` times. */
   next(): number;
 }
 
-/** Returns the groups, most used first. Among unused pages, those of small files come first. */
-export function pageGroups(tables: readonly Table[], uses: readonly PageUse[]): PageGroup[] {
+/**
+ * Returns the groups for a server with `buffers` shared buffers, most used first. Among unused
+ * pages, those of small files come first.
+ */
+export function pageGroups(
+  tables: readonly Table[],
+  uses: readonly PageUse[],
+  buffers: number,
+): PageGroup[] {
   const cost = ({ pages, table }: RelationFile) => pages / (table.definition.heat ?? 1);
   return filesOf(tables)
     .filter(({ pages }) => pages > 0)
     .sort((a, b) => cost(a) - cost(b))
-    .flatMap((file) => groupsOf(file, uses))
+    .flatMap((file) => groupsOf(file, uses, buffers))
     .sort((a, b) => b.rate - a.rate);
 }
 
-function groupsOf({ relation, pages }: RelationFile, uses: readonly PageUse[]): PageGroup[] {
+function groupsOf(
+  { relation, pages }: RelationFile,
+  uses: readonly PageUse[],
+  buffers: number,
+): PageGroup[] {
+  const hasRing = scansThroughRing(pages, buffers);
   const ranges = uses.flatMap(({ weight, files }) =>
     (files.get(relation)?.ranges ?? []).map((range) => ({ weight, ...range })),
   );
@@ -47,7 +62,11 @@ function groupsOf({ relation, pages }: RelationFile, uses: readonly PageUse[]): 
     const [from, to] = [bounds[i - 1]!, bounds[i]!];
     const covering = ranges.filter((range) => range.from <= from && to <= range.to);
     const sum = (some: typeof ranges) => some.reduce((all, r) => all + r.weight * r.accesses, 0);
-    const [rate, bufferedRate] = [sum(covering), sum(covering.filter((r) => r.scan !== 'ring'))];
+    const rate = sum(covering);
+    // A scan through a ring leaves nothing in shared buffers.
+    const bufferedRate = sum(covering.filter(({ isScan }) => !(isScan && hasRing)));
+    const isSkewed = sum(covering.filter((range) => range.isSkewed)) > rate / 2;
+    const skewedSpan = isSkewed ? { from, to } : null;
     const byRate = new Map<number, number[]>();
     const first = at;
     for (; at < listed.length && listed[at]! < to; at++) {
@@ -58,10 +77,16 @@ function groupsOf({ relation, pages }: RelationFile, uses: readonly PageUse[]): 
     for (const [more, blocks] of byRate) {
       const index = walk(blocks.length, true);
       const rates = { rate: rate + more, bufferedRate: bufferedRate + more };
-      groups.push({ relation, size: blocks.length, next: () => blocks[index()]!, ...rates });
+      groups.push({
+        relation,
+        size: blocks.length,
+        next: () => blocks[index()]!,
+        ...rates,
+        skewedSpan,
+      });
     }
     // Random accesses leave scattered pages behind, and scans leave adjacent ones.
-    const offset = walk(to - from, sum(covering.filter(({ scan }) => scan)) < rate / 2);
+    const offset = walk(to - from, sum(covering.filter(({ isScan }) => isScan)) < rate / 2);
     const hasListed = at > first;
     const next = () => {
       for (;;) {
@@ -70,7 +95,7 @@ function groupsOf({ relation, pages }: RelationFile, uses: readonly PageUse[]): 
       }
     };
     const size = to - from - (at - first);
-    if (size > 0) groups.push({ relation, size, next, rate, bufferedRate });
+    if (size > 0) groups.push({ relation, size, next, rate, bufferedRate, skewedSpan });
   }
   return groups;
 }

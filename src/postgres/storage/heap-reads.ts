@@ -122,7 +122,7 @@ export class HeapReads {
     wait.buffers.accesses++;
     if (storage.census !== null) {
       if (this.bitmap) storage.census.count(this.pageAt(block));
-      else storage.census.countScanned(this.pageAt(block), this.ring !== null);
+      else storage.census.countScanned(this.pageAt(block));
       return 0;
     }
     if (readAhead) return yield* storage.read(this.pageAt(block), wait, this.ring, readAhead);

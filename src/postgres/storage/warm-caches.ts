@@ -37,7 +37,8 @@ function contentsOf(
   const pages = storage.database.pages / cache.oneOf;
   const uses = pages > (inPool || below) && start.pageUse?.(pages > below);
   if (uses) {
-    const cached = new CachedPages(pageGroups(tables, uses), fileOf, cache.oneOf, isFollowed);
+    const groups = pageGroups(tables, uses, storage.buffers);
+    const cached = new CachedPages(groups, fileOf, cache.oneOf, isFollowed);
     return {
       inBuffers: (capacity) => cached.inBuffers(capacity),
       belowBuffers: (capacity) =>

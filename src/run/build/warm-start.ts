@@ -15,6 +15,7 @@ import { buildScripts } from '../../scenario/scripts.ts';
 import type { ClientGroup, WeightedTransaction } from '../../scenario/workload-model.ts';
 import { meanLevel } from '../../workload/load-curve.ts';
 import type { Script } from '../../workload/script.ts';
+import { onStandardHardware } from './pilot-hardware.ts';
 import type { World } from './world.ts';
 
 const SEED = 0x5eed_cafe;
@@ -46,7 +47,7 @@ interface Pilot {
   readonly latency: number;
 }
 
-/** Pilots by their scenario, so that the trials of a hunt and the seeds of a run share them. */
+/** Pilots by their scenario, so that a hunt's trials, seeds and candidates share them. */
 const remembered = new WeakMap<object, Map<string, Pilot>>();
 
 /** Returns a function that runs the pilots when a server first needs them. */
@@ -133,12 +134,16 @@ function aloneIn(scenario: Scenario, group: ClientGroup): Scenario {
     const settings = { ...server.settings, autovacuum: false };
     return [name, { ...server, settings, start }] as const;
   });
-  return {
+  const pilot: Scenario = {
     ...scenario,
     ...{ seed: SEED, duration: LONGEST, warmup: 0, faults: [], bufferSample: 'off' },
+    ...{ slo: [], observe: [], expect: [], invariants: [], alerts: [] },
     servers: new Map(servers),
     workload: { ...workload, clients: new Map([[group.name, alone]]) },
   };
+  // Plans make a pilot costly. Its latency matters only where it decides the group's rate.
+  const isShared = workload.plans !== null && group.rate !== null;
+  return isShared ? onStandardHardware(pilot) : pilot;
 }
 
 /** Runs a pilot, unless the same one has run before. */

@@ -13,6 +13,7 @@ import { PostgresEvents } from '../../postgres/events.ts';
 import { History } from '../../postgres/wal/timeline.ts';
 import { isAddress } from '../../routing/address.ts';
 import type { Scenario } from '../../scenario/model.ts';
+import { loadVaries } from '../../scenario/offered-load.ts';
 import { buildScripts } from '../../scenario/scripts.ts';
 import { WorkloadEvents } from '../../workload/events.ts';
 import type { Script } from '../../workload/script.ts';
@@ -107,6 +108,7 @@ function assemble(
     postgresVersion: scenario.postgresVersion,
     warmup: scenario.warmup,
     duration: scenario.duration,
+    loadVaries: loadVaries(scenario),
     charges: chargesOf(
       scenario,
       network,

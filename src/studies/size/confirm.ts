@@ -14,7 +14,8 @@ import {
   otherSeeds,
 } from '../confirmation.ts';
 import type { Derived } from '../simulator.ts';
-import { type Candidate, decide, fail, type Trial, USAGE } from './candidate.ts';
+import { type Candidate, decide, fail, type Trial } from './candidate.ts';
+import { hasNoticeableUsage } from './costs.ts';
 import {
   cycleResults,
   failureResults,
@@ -34,8 +35,6 @@ const LEAST_WORK = 0.5;
 /** A check within these shares of its limit gets a second seed, and a third. */
 const CLOSE = 0.2;
 const VERY_CLOSE = 0.05;
-/** Usage charges above this share of the bill are taken from a run of the whole scenario. */
-const NOTICEABLE_USAGE = 0.02;
 
 type Checks = readonly ComparisonResult[];
 
@@ -110,11 +109,9 @@ function needsWhole(plan: Plan, candidate: Candidate, series: Map<Candidate, Ser
   if (plan.isShortened) return false;
   const { screened, confirmed } = candidate;
   const checks = [...screeningResults(plan, screened!), ...series.get(candidate)![0]!.checks[0]!];
-  const bill = read(confirmed![0]!.result.metrics, 'cost');
-  const usage = USAGE.reduce((sum, category) => sum + bill.amount(category), 0);
   return (
     plan.needsWhole ||
-    usage > NOTICEABLE_USAGE * candidate.fixed! ||
+    hasNoticeableUsage(confirmed![0]!) ||
     isClose(plan, checks) ||
     plan.slo.some((check) => isSteady(check) && !checks.some(({ text }) => text === check.text))
   );

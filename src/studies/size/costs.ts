@@ -1,10 +1,29 @@
 /** Orders candidates by what their confirmation runs cost, or may cost. */
 import { read } from '../../measure/reading.ts';
-import { type Candidate, cents, isAlive, USAGE } from './candidate.ts';
+import { type Candidate, cents, isAlive, type Trial, USAGE } from './candidate.ts';
 import type { Trials } from './trials.ts';
 
 /** The usage charges of a confirmation run are taken to be at least this share of the estimate. */
 const USAGE_MARGIN = 0.9;
+/** Usage charges above this share of the bill are taken from a run of the whole scenario. */
+const NOTICEABLE_USAGE = 0.02;
+
+/** Whether so much of a run's bill depends on usage that a short run at a peak cannot price it. */
+export function hasNoticeableUsage({ result }: Trial): boolean {
+  const bill = read(result.metrics, 'cost');
+  const usage = USAGE.reduce((sum, category) => sum + bill.total(category), 0);
+  return usage > NOTICEABLE_USAGE * (bill.total('monthly') - usage);
+}
+
+/** Returns the monthly bill of the scenario as written, as `run` gives it; null if unknown. */
+export async function billAsWritten(trials: Trials): Promise<number | null> {
+  const { peaks, current, isShortened } = trials.plan;
+  const baselines = peaks.map(({ baseline }) => baseline);
+  const isPriced = read(baselines[0]!.result.metrics).value('cost.monthly') !== null;
+  const needsWhole = isPriced && !isShortened && baselines.some(hasNoticeableUsage);
+  const [billed] = needsWhole ? await trials.simulate('pricing', [current.run]) : baselines;
+  return read(billed!.result.metrics).value('cost.monthly');
+}
 
 /**
  * Returns the monthly bill of a confirmed candidate, and otherwise the least that it may be.

@@ -96,7 +96,7 @@ export interface SizedCandidate {
   readonly objection: Objection | null;
   /** The charges that do not depend on the load, in US dollars per month; null if unknown. */
   readonly fixedMonthly: number | null;
-  /** The longest run that it had. `load` has the highest figures of its peaks. */
+  /** The longest run that it had. `load` has the highest figures of its peaks, without faults. */
   readonly run: 'screening' | 'confirmation' | null;
   readonly load: LoadFigures | null;
   readonly failure: FailureFigures | null;
@@ -175,7 +175,7 @@ export interface Sizing extends Readonly<Warned> {
   readonly seed: number;
   readonly isExhaustive: boolean;
   readonly requirements: readonly Requirement[];
-  /** The scenario as written, in a screening run. */
+  /** The scenario as written, in a screening run. Its bill is that of the whole scenario. */
   readonly current: LoadFigures;
   /** The cheapest candidate that meets the requirements. */
   readonly winner: Winner | null;

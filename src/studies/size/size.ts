@@ -4,6 +4,7 @@ import { warningFields } from '../../measure/warnings.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Simulator } from '../simulator.ts';
 import { type Candidate, candidatesOf } from './candidate.ts';
+import { billAsWritten } from './costs.ts';
 import { STANDARD_FAILURE } from './failure.ts';
 import { sampleFrontier } from './frontier.ts';
 import { loadFigures, undecidedOf } from './judge.ts';
@@ -89,7 +90,10 @@ async function resultOf(
     seed: plan.seed,
     isExhaustive,
     requirements: plan.requirements,
-    current: loadFigures(plan.peaks.map(({ baseline }) => baseline)),
+    current: {
+      ...loadFigures(plan.peaks.map(({ baseline }) => baseline)),
+      monthly: await billAsWritten(trials),
+    },
     winner,
     recommended,
     nearestMiss,

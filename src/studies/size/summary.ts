@@ -16,7 +16,14 @@ import {
 import { deriveChoice } from './plan.ts';
 import { type Advice, burstableOf, cpuSlowdown } from './recommend.ts';
 import { worstShortfall } from './requirements.ts';
-import type { FailureFigures, Recommendation, SizedCandidate, Status, Winner } from './result.ts';
+import type {
+  FailureFigures,
+  LoadFigures,
+  Recommendation,
+  SizedCandidate,
+  Status,
+  Winner,
+} from './result.ts';
 import { daysUntilFull } from './space.ts';
 import type { Trials } from './trials.ts';
 
@@ -28,15 +35,11 @@ export function sizedCandidate(
   isCheapest: boolean,
 ): SizedCandidate {
   const { choice, screened, confirmed } = candidate;
-  const longest = confirmed ?? screened;
   const status = isCheapest ? 'winner' : statusOf(trials, candidate);
   const reasons: Partial<Record<Status, string>> = {
     passed: 'meets the requirements, but is not cheaper',
     costlier: 'its fixed charges alone are at least the winner’s bill',
   };
-  const load = longest ? loadFigures(longest) : null;
-  // A run of a varying load averages its peaks away.
-  const { cpu, disk } = trials.plan.isVarying && screened ? loadFigures(screened) : (load ?? {});
   return {
     label: labelOf(choice, trials.plan.current),
     choice,
@@ -45,10 +48,19 @@ export function sizedCandidate(
     objection: (status !== 'failed' && status !== 'pruned' && candidate.objection) || null,
     fixedMonthly: candidate.fixed,
     run: confirmed ? 'confirmation' : screened ? 'screening' : null,
-    load: load && { ...load, cpu: cpu!, disk: disk! },
+    load: loadOf(trials, candidate),
     failure: failureOf(trials, candidate),
     checks: checksOf(trials, candidate),
   };
+}
+
+/** Returns a candidate's figures in normal running; null if it has not run. */
+function loadOf({ plan }: Trials, { screened, confirmed }: Candidate): LoadFigures | null {
+  if (!screened) return null;
+  const [atPeaks, longest] = [loadFigures(screened), loadFigures(confirmed ?? screened)];
+  // A run with faults shows their outage, and a run of a varying load averages its peaks away.
+  if (plan.hasFaults) return { ...atPeaks, monthly: longest.monthly };
+  return plan.isVarying ? { ...longest, cpu: atPeaks.cpu, disk: atPeaks.disk } : longest;
 }
 
 /** A near miss that was too expensive for a longer run counts as failed. */
