@@ -8,13 +8,15 @@ import {
   measureParallelism,
   measureRoundTrip,
   measureStatements,
+  measureWork,
   type Parallelism,
 } from './probes.ts';
 import { Scratch } from './scratch.ts';
 
 /** Each step's share of the duration. `check` is for each of the two runs. */
 const SHARES = {
-  statements: 0.25,
+  work: 0.05,
+  statements: 0.2,
   flushes: 0.1,
   roundTrip: 0.05,
   connections: 0.05,
@@ -84,6 +86,7 @@ async function measure(plan: Plan, scratch: Scratch, { progress }: Environment) 
   progress(`Creating the schema ${plan.schema}`);
   const session = await scratch.create();
   progress('Measuring statements');
+  const work = await measureWork(scratch, session, time('work'));
   const statements = await measureStatements(scratch, session, time('statements'));
   progress('Measuring commits, round trips and connections');
   const flushes = server.fsync ? await measureFlushes(scratch, session, time('flushes')) : null;
@@ -104,6 +107,6 @@ async function measure(plan: Plan, scratch: Scratch, { progress }: Environment) 
     progress(`Running the check ${run.name}`);
     runs.push({ run, tps: await measureThroughput(scratch, run, time('check')) });
   }
-  const measurements: Measurements = { statements, flushes, roundTrip, connections };
+  const measurements: Measurements = { statements, work, flushes, roundTrip, connections };
   return { measurements, parallelism, cores, runs };
 }

@@ -2,13 +2,21 @@
 
 import { rounded } from '../kernel/format.ts';
 import { MICROSECOND } from '../kernel/index.ts';
-import { DEFAULT_COSTS } from '../postgres/costs.ts';
-import type { ConnectionTimes, RoundTrip, StatementTimes } from './probes.ts';
+import { DEFAULT_COSTS, FURTHER_ROWS } from '../postgres/costs.ts';
+import { joinPlanningTime } from '../sql/compile/planning-work.ts';
+import {
+  type ConnectionTimes,
+  JOINED_TABLES,
+  type RoundTrip,
+  type StatementTimes,
+  type WorkTimes,
+} from './probes.ts';
 import { condense } from './samples.ts';
 
 /** Times in microseconds. */
 export interface Measurements {
   readonly statements: StatementTimes;
+  readonly work: WorkTimes;
   /** The extra time of each durable commit; null if the server runs with fsync off. */
   readonly flushes: readonly number[] | null;
   readonly roundTrip: RoundTrip;
@@ -32,6 +40,7 @@ export const micros = (value: number): string => `${Math.max(0, rounded(value, 2
 
 export function fitProfile({
   statements: times,
+  work,
   flushes,
   roundTrip,
   connections,
@@ -57,10 +66,22 @@ export function fitProfile({
       commit: control,
       rollback: control,
     },
+    ...scalesOf(work, times),
     commit: micros(times.committedInsert - times.insert),
     ...connectionCosts(connections, outside),
   };
   return { profile: { costs, ...(flushes && { disk: diskOf(flushes) }) }, network, client };
+}
+
+/** Compares rows and joins with the reference host. Noise cannot take a scale below a tenth. */
+function scalesOf({ scannedRow, plannedJoin }: WorkTimes, times: StatementTimes) {
+  const scale = (micros: number, reference: number) =>
+    Math.max(0.1, rounded((micros * MICROSECOND) / reference, 2));
+  const beyondLookup = plannedJoin - Math.max(0, times.simpleSelect - times.select);
+  return {
+    row_scale: scale(scannedRow, FURTHER_ROWS.scanned),
+    planning_scale: scale(beyondLookup, joinPlanningTime(JOINED_TABLES)),
+  };
 }
 
 /** No client waits for a backend's exit or sees the fork alone, so both keep their proportions. */

@@ -1,6 +1,6 @@
 /** The measurements that a profile is fitted to. All times are in microseconds. */
 import { median, sum } from './samples.ts';
-import { randomAccount, type Scratch } from './scratch.ts';
+import { ACCOUNTS, randomAccount, type Scratch } from './scratch.ts';
 import { CLOCK, clockOf, READ_CLOCK, type Session, type Statement } from './session.ts';
 
 /** A batch fits into TCP's initial window, so that all of it reaches the server at once. */
@@ -69,6 +69,38 @@ export async function measureStatements(
   await session.query('SET synchronous_commit = local');
   const medians = names.map((name, index) => [name, median(samples[index]!)]);
   return Object.fromEntries(medians) as StatementTimes;
+}
+
+/** The times of work that does not follow the cost of a single-row statement. */
+export interface WorkTimes {
+  /** One row of a sequential scan. */
+  readonly scannedRow: number;
+  /** Parsing and planning a join of `JOINED_TABLES` tables by their primary keys. */
+  readonly plannedJoin: number;
+}
+
+export const JOINED_TABLES = 3;
+const JOIN = `SELECT a.abalance, c.abalance FROM pgbench_accounts a
+  JOIN pgbench_accounts b ON b.aid = a.bid JOIN pgbench_accounts c ON c.aid = b.bid
+  WHERE a.aid = ${ACCOUNTS / 2}`;
+/** `bid` has no index, so the table itself is read. */
+const COUNT: Statement = { name: 'count', text: 'SELECT count(bid) FROM pgbench_accounts' };
+
+/** Call before any update, while the table has no dead rows. */
+export async function measureWork(
+  scratch: Scratch,
+  session: Session,
+  seconds: number,
+): Promise<WorkTimes> {
+  const scans: number[] = [];
+  const joins: number[] = [];
+  await scratch.repeat(seconds, async () => {
+    scans.push((await session.time([COUNT])) / ACCOUNTS);
+    const planned = await session.time(batch(() => JOIN));
+    const cached = await session.time(batch(() => ({ name: 'join', text: JOIN })));
+    joins.push((planned - cached) / BATCH);
+  });
+  return { scannedRow: median(scans), plannedJoin: median(joins) };
 }
 
 /** Returns, for each of many commits, how much longer it took than an asynchronous commit. */

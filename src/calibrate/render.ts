@@ -2,11 +2,9 @@
 import { stringify } from 'yaml';
 import { printable } from '../import/secrets.ts';
 import { formatPercent, formatSeconds, formatWhole } from '../kernel/format.ts';
+import { LARGEST_CHECK_ERROR } from '../measure/error-ranges.ts';
 import type { Calibration, Check, Plan } from './calibrate.ts';
 import { median } from './samples.ts';
-
-/** A check that is off by more than this gets a warning. */
-const LARGE_ERROR = 0.25;
 
 const lines = (texts: readonly string[]): string => `${texts.map(printable).join('\n')}\n`;
 const time = (microseconds: number): string => formatSeconds(microseconds / 1e6);
@@ -30,7 +28,7 @@ function checkError(checks: readonly Check[]): number {
 }
 
 function findings({ measurements, parallelism, cores, fit, checks }: Calibration): string[] {
-  const { statements, flushes, connections } = measurements;
+  const { statements, work, flushes, connections } = measurements;
   const row = (label: string, value: string) => `  ${label.padEnd(28)}${value}`;
   const both = (prepared: number, simple: number) =>
     `${time(prepared)} prepared, ${time(simple)} simple`;
@@ -40,6 +38,8 @@ function findings({ measurements, parallelism, cores, fit, checks }: Calibration
     row('SELECT by key', both(statements.select, statements.simpleSelect)),
     row('UPDATE by key', both(statements.update, statements.simpleUpdate)),
     row('INSERT', both(statements.insert, statements.simpleInsert)),
+    row('scan of 1,000 rows', time(1000 * work.scannedRow)),
+    row('planning a join of 3 tables', time(work.plannedJoin)),
     row('commit flush (median)', flushes ? time(median(flushes)) : 'none'),
     row('login', time(connections.login)),
     row('network round trip', time(fit.network)),
@@ -63,9 +63,9 @@ function warnings({ server, parallelism, checks }: Calibration): string[] {
       `throughput still grew at the limit of ${server.connections} sessions; give --cores`,
     );
   }
-  if (checkError(checks) > LARGE_ERROR) {
+  if (checkError(checks) > LARGEST_CHECK_ERROR) {
     found.push(
-      `a check is off by more than ${formatPercent(LARGE_ERROR)}; if the server or this host was ` +
+      `a check is off by more than ${formatPercent(LARGEST_CHECK_ERROR)}; if the server or this host was ` +
         'busy, calibrate again',
     );
   }

@@ -6,6 +6,9 @@
 /** Hosts with more vCPUs than this have their own error range, because contention matters there. */
 export const MANY_VCPUS = 32;
 
+/** A profile whose check by `pgherd calibrate` is off by more than this has failed it. */
+export const LARGEST_CHECK_ERROR = 0.25;
+
 /** How far simulated throughput was from measured throughput. Errors are relative: 0.1 is 10%. */
 export interface ErrorRange {
   /**

@@ -9,6 +9,7 @@ export type ScenarioWarningCode =
   | 'guessed-statistics'
   | 'approximated-sql'
   | 'model-limit'
+  | 'failed-calibration'
   | 'likely-mistake'
   | 'pinned-endpoint'
   | 'unreachable-rate'

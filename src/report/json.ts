@@ -12,6 +12,7 @@ export function renderJson(report: Report): string {
     pgherd: report.version,
     scenario: report.scenario.name,
     runs: report.runs.map(runOf),
+    ...(report.internalErrors?.length ? { internalErrors: report.internalErrors } : {}),
     ...(report.summary ? { summary: report.summary.map(summaryOf) } : {}),
   };
   return `${JSON.stringify(document, null, 2)}\n`;

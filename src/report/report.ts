@@ -2,6 +2,23 @@ import type { Causes } from '../components/outage-causes.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Run } from '../scenario/variants.ts';
 
+/** A variant that an internal error stopped. The report has none of its runs. */
+export interface StoppedVariant {
+  variant: string;
+  /** The first seed that failed. */
+  seed: number;
+  simulatedSeconds: number;
+  message: string;
+}
+
+/** Returns one sentence for each variant that is missing because of an internal error. */
+export function internalErrorNotes({ internalErrors = [] }: Report): string[] {
+  return internalErrors.map(
+    ({ variant, seed, message }) =>
+      `${variant} has no results, because of an internal error with seed ${seed}: ${message}`,
+  );
+}
+
 /** The results of one command, from which the text, JSON and HTML reports are rendered. */
 export interface Report {
   /** The simulator's version. */
@@ -15,6 +32,7 @@ export interface Report {
     warmupSeconds: number;
   };
   runs: RunResult[];
+  internalErrors?: readonly StoppedVariant[];
   /** Set by `compare`: each variant is the base of a different scenario. */
   comparesScenarios?: true;
   /** The compared scenarios have different warm-ups; `warmupSeconds` is the longest. */

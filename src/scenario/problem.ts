@@ -70,6 +70,11 @@ export function resultWarning(warning: ScenarioWarning): Warning {
   return { code: warning.code, subject: warning.what, text: problemText(warning) };
 }
 
+/** The texts of the scenario's warnings that a search leaves out of its answer. */
+export function backgroundWarnings(warnings: readonly ScenarioWarning[]): Set<string> {
+  return new Set(warnings.filter(({ code }) => code !== 'failed-calibration').map(problemText));
+}
+
 /** Formats a path as `set` takes it: `servers.pg1.zone`. */
 export function pathText(path: Path): string {
   return path.length === 0 ? 'the scenario' : path.join('.');

@@ -28,6 +28,8 @@ export interface Job {
   history?: HistoryFormat | null;
   /** The maximum number of parallel simulations. */
   jobs: number;
+  /** If true, an internal error does not cancel the remaining tasks. */
+  continuesAfterErrors?: boolean;
 }
 
 /** An internal error, with the simulated time at which it was thrown. */
@@ -44,8 +46,12 @@ export type TaskOutcome =
   | { fault: InternalError };
 
 /** Whether the outcome cancels the remaining tasks: an internal error or a violation. */
-export function endsAll(outcome: TaskOutcome): boolean {
-  return 'fault' in outcome || ('tried' in outcome && outcome.tried.violation !== null);
+export function endsAll(
+  outcome: TaskOutcome,
+  job: Pick<Job, 'continuesAfterErrors'> = {},
+): boolean {
+  if ('fault' in outcome) return job.continuesAfterErrors !== true;
+  return 'tried' in outcome && outcome.tried.violation !== null;
 }
 
 export interface ExecutionHooks {

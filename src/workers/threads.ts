@@ -101,7 +101,8 @@ class ThreadPool {
       if (this.stopped) return;
       this.settle(worker, current, { fault: internalErrorOf(error, 0) });
       this.workers.delete(worker);
-      if (this.busy.size === 0) this.finish();
+      if (this.hasNext()) this.hire();
+      else if (this.busy.size === 0) this.finish();
     });
     this.workers.add(worker);
     assign();
@@ -111,7 +112,7 @@ class ThreadPool {
     this.busy.delete(worker);
     this.outcomes[task] = outcome;
     this.hooks.onDone(task);
-    if (endsAll(outcome)) this.next = this.job.tasks.length;
+    if (endsAll(outcome, this.job)) this.next = this.job.tasks.length;
   }
 
   private hasNext(): boolean {
@@ -125,7 +126,7 @@ class ThreadPool {
       const outcome = this.outcomes[i];
       if (!outcome) break;
       ordered.push(outcome);
-      if (endsAll(outcome)) break;
+      if (endsAll(outcome, this.job)) break;
     }
     return ordered;
   }

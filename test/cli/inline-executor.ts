@@ -14,7 +14,7 @@ export function inlineExecutor(model: Model): Executor {
       const outcome = await perform(run, task, job.history ?? null, reportProgress);
       outcomes.push(outcome);
       hooks.onDone(index);
-      if (endsAll(outcome)) break;
+      if (endsAll(outcome, job)) break;
     }
     return outcomes;
   };

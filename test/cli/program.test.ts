@@ -237,12 +237,16 @@ describe('run', () => {
   it('explains an internal error and how to reproduce it', async () => {
     const file = scenario('runs: {base: {}, "a b": {throws: heap is empty}, c: {throws: no}}');
     const { status, out, err } = await pgherd(['run', file, '--set', 'x=1', '--seeds', '2']);
-    expect([status, out]).toEqual([70, '']);
+    expect(status).toBe(70);
+    expect(out).toMatch(/base +passed with 2 of 2 seeds/);
+    expect(out).toContain('a b has no results, because of an internal error');
     expect(err).toContain('pgherd 1.2.3: internal error');
     expect(err).toContain('RangeError: heap is empty');
     expect(err).toContain('variant a b, seed 7, simulated second 5');
     expect(err).toContain(`pgherd run ${file} --variant 'a b' --seed 7 --set x=1\n`);
-    expect(err).not.toContain('RangeError: no');
+    expect(err.match(/RangeError: no\n {2}variant c/g)).toHaveLength(1);
+    const alone = await pgherd(['run', file, '--variant', 'c']);
+    expect([alone.status, alone.out]).toEqual([70, '']);
   });
 
   it('completes the other runs when a variant needs an unsupported feature', async () => {

@@ -1,3 +1,6 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
 import type { Job, TaskOutcome } from '../../src/workers/tasks.ts';
@@ -54,6 +57,27 @@ describe('threads', () => {
       const outcomes = await execute(job(runs, jobs), hooks());
       expect(namesOf(outcomes)).toEqual(['a', 'RangeError: late']);
     }
+  });
+
+  it('keep the other variants of a run after an internal error', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
+    const [file, page] = [join(folder, 'it.yaml'), join(folder, 'it.html')];
+    writeFileSync(file, 'runs: {base: {throws: early}, b: {takes: 30}, c: {throws: late}, d: {}}');
+    const json = async (jobs) => {
+      const io = stubIo({ execute });
+      const words = ['run', file, '--seeds', '2', '--jobs', jobs, '--json', '-', '--html', page];
+      words.push('--junit', join(folder, 'it.xml'));
+      expect(await runProgram(words, io)).toBe(70);
+      return io.stdout.text;
+    };
+    const alone = await json('1');
+    const { runs, internalErrors } = JSON.parse(alone);
+    expect(runs.map(({ variant }) => variant)).toEqual(['b', 'b', 'd', 'd']);
+    expect(internalErrors.map(({ variant }) => variant)).toEqual(['base', 'c']);
+    expect(await json('3')).toBe(alone);
+    expect(readFileSync(page, 'utf8')).toContain('c has no results');
+    expect(readFileSync(join(folder, 'it.xml'), 'utf8')).toMatch(/<testsuites .*errors="2"/);
+    rmSync(folder, { recursive: true });
   });
 
   it('end a hunt at the first violation, then serve the next list', async () => {

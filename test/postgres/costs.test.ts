@@ -1,6 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { costsOf, DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 
+test('rows, statements and planning have their own scales, or follow the prepared SELECT', () => {
+  const slow = {
+    ...DEFAULT_COSTS,
+    message: 2 * DEFAULT_COSTS.message + DEFAULT_COSTS.statements.select.execute,
+  };
+  const scales = (profile) =>
+    ['hashBuilt', 'routineQuery', 'partitionPlanned'].map(
+      (kind) => costsOf(profile).furtherRow(kind) / costsOf(DEFAULT_COSTS).furtherRow(kind),
+    );
+  expect(scales(slow)).toEqual([2, 2, 2]);
+  expect(scales({ ...slow, rowScale: 3, planningScale: 5 })).toEqual([3, 2, 5]);
+});
+
 describe('CPU time of whole statements', () => {
   const costs = costsOf(DEFAULT_COSTS);
 

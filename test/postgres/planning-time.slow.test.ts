@@ -59,3 +59,10 @@ test('a cached plan saves the planning, which is not counted as execution', asyn
   const saved = planned('four', 'latency') - cached('four', 'latency');
   expect(saved).toBeGreaterThan(planned('four'));
 });
+
+test('planning_scale multiplies what a join adds, and leaves a lookup alone', async () => {
+  const [usual, slow] = [await medians('simple'), await medians('simple', { planning_scale: 3 })];
+  const added = (of) => of('four') - of('one');
+  expect(added(slow) / added(usual) / 3).toBeCloseTo(1, 1);
+  expect(slow('one') / usual('one')).toBeCloseTo(1, 1);
+});

@@ -66,6 +66,7 @@ export async function compareCommand(
   for (const [i, plan] of plans.entries()) {
     const played = await play(plan, files[i]!, { ...options, seeds }, io);
     if ('status' in played) return played.status;
+    if (played.internalErrors.length > 0) return EXIT.programFault;
     if (played.isPartial) return EXIT.badInput;
     const own = options.html ? await causesOf(plan.scenario, played.runs) : {};
     causes[names[i]!] = Object.values(own).flat();

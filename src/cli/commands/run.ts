@@ -9,7 +9,7 @@ import { interruptibly } from '../../platform/interrupt.ts';
 import { collisionOf, obstacleTo, writeWhole } from '../../platform/output-files.ts';
 import { withPriceWarning } from '../../report/bill.ts';
 import { renderJson } from '../../report/json.ts';
-import type { Report } from '../../report/report.ts';
+import type { Report, StoppedVariant } from '../../report/report.ts';
 import { renderText } from '../../report/terminal/text.ts';
 import { firstOfEach } from '../../report/verdicts.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
@@ -63,13 +63,14 @@ export async function runCommand(file: string, options: RunOptions, io: Io): Pro
   if (!plan.ok) return refuse(plan.messages, io);
   const played = await play(plan, file, options, io);
   if ('status' in played) return played.status;
-  const { runs, isPartial } = played;
+  const { runs, isPartial, internalErrors } = played;
   const unwritten = options.history ? writeHistories(options.history, runs) : null;
   if (unwritten !== null) return refuse([`pgherd: ${unwritten}`], io);
   const elapsedSeconds = (performance.now() - began) / 1000;
   const causes = options.html ? await causesOf(plan.scenario, runs) : {};
   const report = {
     ...(await reportOf(plan.scenario, runs, options, io)),
+    internalErrors,
     causes,
     elapsedSeconds,
     command: pageCommand('run', [file], options),
@@ -80,6 +81,7 @@ export async function runCommand(file: string, options: RunOptions, io: Io): Pro
   const status = await publish(report, options, io, (run) =>
     replayCommand(file, run.variant, run.seed, options),
   );
+  if (internalErrors.length > 0) return EXIT.programFault;
   return isPartial && status !== EXIT.programFault ? EXIT.badInput : status;
 }
 
@@ -148,7 +150,9 @@ export function refuse(messages: readonly string[], io: Io): ExitStatus {
 }
 
 /** The results of a plan. `isPartial` means some runs were rejected, with an error printed. */
-type Played = { runs: RunResult[]; isPartial: boolean } | { status: ExitStatus };
+type Played =
+  | { runs: RunResult[]; isPartial: boolean; internalErrors: StoppedVariant[] }
+  | { status: ExitStatus };
 
 export async function play(plan: Plan, file: string, options: RunOptions, io: Io): Promise<Played> {
   const { scenario } = plan;
@@ -157,12 +161,14 @@ export async function play(plan: Plan, file: string, options: RunOptions, io: Io
   if (!options.quiet) for (const each of scenario.warnings) warn(io, formatProblem(each));
   const executed = await execute({ ...plan, tasks }, options, io);
   if (io.interrupted.aborted) return { status: EXIT.interrupted };
-  const fault = executed.find((outcome) => 'fault' in outcome);
-  if (fault) {
-    const task = tasks[executed.indexOf(fault)]!;
-    const { variant } = scenario.runs[task.run]!;
-    const replay = replayCommand(file, variant, task.seed, options);
-    return { status: explainFault(fault.fault, replay, io) };
+  const stopped = new Map<string, StoppedVariant>();
+  for (const [index, outcome] of executed.entries()) {
+    const { run, seed } = tasks[index]!;
+    const { variant } = scenario.runs[run]!;
+    if (!('fault' in outcome) || stopped.has(variant)) continue;
+    const { message, simulatedSeconds } = outcome.fault;
+    stopped.set(variant, { variant, seed, simulatedSeconds, message });
+    explainFault(outcome.fault, replayCommand(file, variant, seed, options), io);
   }
   const outcomes = judgeOutcomes(scenario.runs, tasks, executed, sharesSeed).slice(
     0,
@@ -170,8 +176,12 @@ export async function play(plan: Plan, file: string, options: RunOptions, io: Io
   );
   const refusals = outcomes.flatMap((outcome) => ('refused' in outcome ? outcome.refused : []));
   refuse([...new Set(refusals.map(formatProblem))], io);
-  const runs = outcomes.flatMap((outcome) => ('result' in outcome ? [outcome.result] : []));
-  return runs.length === 0 ? { status: EXIT.badInput } : { runs, isPartial: refusals.length > 0 };
+  // The seeds that a stopped variant survived would be a biased sample.
+  const runs = outcomes
+    .flatMap((outcome) => ('result' in outcome ? [outcome.result] : []))
+    .filter(({ variant }) => !stopped.has(variant));
+  if (runs.length === 0) return { status: stopped.size > 0 ? EXIT.programFault : EXIT.badInput };
+  return { runs, isPartial: refusals.length > 0, internalErrors: [...stopped.values()] };
 }
 
 type Choice = { ok: true; runs: number[] } | { ok: false; message: string };
@@ -229,7 +239,7 @@ async function execute(plan: Plan, options: RunOptions, io: Io): Promise<TaskOut
   const jobs = options.jobs ?? availableParallelism();
   const history = options.history === undefined ? null : formatOf(options.history);
   const outcomes = await io.execute(
-    { source, set: options.set ?? [], tasks, jobs, history },
+    { source, set: options.set ?? [], tasks, jobs, history, continuesAfterErrors: true },
     {
       onProgress: (task, seconds) => progress.advance(task, seconds),
       onDone: (task) => progress.complete(task),

@@ -14,12 +14,18 @@ interface TestCase {
 
 type Attributes = Record<string, string | number>;
 
-export function renderJunit({ scenario, runs, version }: Report): string {
+export function renderJunit({ scenario, runs, version, internalErrors = [] }: Report): string {
   const cases = runs.map(casesOf);
   const suites = runs.flatMap((run, i) => {
     const name = `${scenario.name}: ${run.variant}, seed ${run.seed}`;
     return suiteOf(run.estimated ? `${name} (estimated)` : name, run, cases[i]!, version);
   });
+  for (const { variant, seed, message } of internalErrors) {
+    const name = `${scenario.name}: ${variant}, seed ${seed}`;
+    const error: TestCase = { name: 'internal error', outcome: 'error', message };
+    cases.push([error]);
+    suites.push(...element('testsuite', { name, ...countsOf([error]) }, caseElement(error, name)));
+  }
   const root = element('testsuites', { name: scenario.name, ...countsOf(cases.flat()) }, suites);
   return `<?xml version="1.0" encoding="UTF-8"?>\n${root.join('\n')}\n`;
 }

@@ -4,7 +4,7 @@ import { reportCharts } from '../charts/sections.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import { poolNotes } from '../pool-notes.ts';
-import type { Report } from '../report.ts';
+import { internalErrorNotes, type Report } from '../report.ts';
 import { resultTables } from '../result-table.ts';
 import { backlogLines, deadlockLines } from '../terminal/backlog.ts';
 import { runWarnings } from '../terminal/events.ts';
@@ -84,11 +84,13 @@ function lesson({ scenario }: Report): Markup | null {
   return html`<h2>Lesson</h2><div class="prose">${lessonMarkup(scenario.lesson)}</div>`;
 }
 
-function warningsOf({ runs, warned = [] }: Report): string[] {
+function warningsOf(report: Report): string[] {
+  const { runs, warned = [] } = report;
   const first = firstOfEach(runs);
   const unwrapped = { ...plainStyle(), width: Number.POSITIVE_INFINITY };
   const overloads = [...backlogLines(first, unwrapped), ...deadlockLines(first, unwrapped)];
   return [
+    ...internalErrorNotes(report),
     ...new Set(warned),
     ...runWarnings(runs, warned),
     ...overloads.map((line) => line.trim()),

@@ -7,7 +7,7 @@ import { estimationSections } from '../estimation.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import { poolLines } from '../pool-notes.ts';
 import { precisionLines } from '../precision.ts';
-import type { Report } from '../report.ts';
+import { internalErrorNotes, type Report } from '../report.ts';
 import { firstOfEach, verdictLines } from '../verdicts.ts';
 import { backlogLines, deadlockLines } from './backlog.ts';
 import {
@@ -32,6 +32,7 @@ export function renderText(given: Report, style: Style): string {
   const sections = [
     header(report, style),
     verdictLines(runs, style),
+    internalErrorNotes(report).flatMap((note) => wrap(note, style.width).map(style.doubtful)),
     report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),
     ...estimationSections(first, style),
     ...(report.showsBill ? billSections(first, style) : [billHint(first, style)]),

@@ -1,6 +1,8 @@
 /** Resolves a hardware profile, inline or from a file, and merges it over the defaults. */
 import type { z } from 'zod';
 import type { DiskOptions } from '../../hardware/presets/index.ts';
+import { formatPercent } from '../../kernel/format.ts';
+import { LARGEST_CHECK_ERROR } from '../../measure/error-ranges.ts';
 import { type CostProfile, DEFAULT_COSTS, type StatementCost } from '../../postgres/costs.ts';
 import { DEFAULT_LOAD, type LoadCosts } from '../../postgres/load-costs.ts';
 import type { MeasuredVerb } from '../../postgres/protocol/statement.ts';
@@ -36,6 +38,13 @@ export function resolveProfile(
   const given = (typeof written === 'string' ? fromFile(context, path, written) : written) ?? {};
   const { disk = {}, processor = {}, calibration } = given;
   const speed = hasStatementCosts(given) ? 1 : familySpeed();
+  const checkError = calibration?.check_error ?? 0;
+  if (checkError > LARGEST_CHECK_ERROR) {
+    const why =
+      `failed the check of \`pgherd calibrate\` with an error of ${formatPercent(checkError)}, ` +
+      'so times and capacities may be as far off; calibrate again on an idle server, or remove it';
+    context.findings.warning('failed-calibration', path, why, { atKey: true });
+  }
   return {
     speed,
     profile: {
@@ -110,7 +119,7 @@ function scaled(costs: CostsFile, factor: number): CostsFile {
   if (factor === 1) return costs;
   const entries = Object.entries(costs).map(([key, value]) => {
     if (typeof value !== 'number') return [key, value];
-    return [key, key.endsWith('_per_byte') ? value * factor : Math.round(value * factor)];
+    return [key, /_(per_byte|scale)$/.test(key) ? value * factor : Math.round(value * factor)];
   });
   return Object.fromEntries(entries);
 }
@@ -138,6 +147,8 @@ function costsOf(given: CostsFile): CostProfile {
     return { plan: own?.plan ?? plan, execute: own?.execute ?? execute };
   };
   return {
+    ...(given.row_scale !== undefined && { rowScale: given.row_scale }),
+    ...(given.planning_scale !== undefined && { planningScale: given.planning_scale }),
     message: given.message ?? usual.message,
     statements: {
       begin: statement('begin'),

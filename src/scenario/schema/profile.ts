@@ -6,6 +6,7 @@ import {
   amount,
   count,
   duration,
+  factor,
   flag,
   law,
   optional,
@@ -56,6 +57,16 @@ const costs = section('costs', {
       `the instance family's speed; default ${COSTS.message / 1000}us divided by that speed`,
   ),
   statements: optional(statements, 'CPU times of single-row statements, by command'),
+  row_scale: optional(
+    factor,
+    'the time of scanning, joining or changing a row, as a multiple of that on the reference ' +
+      'host; default the ratio of their prepared SELECTs',
+  ),
+  planning_scale: optional(
+    factor,
+    'the time of planning joins, sorts and partitions, as a multiple of that on the reference ' +
+      'host; default the ratio of their prepared SELECTs',
+  ),
   remote_message: optional(
     duration,
     `${cost("the network stack's work for a message from another host", LOAD.remoteMessage)}, ` +

@@ -441,6 +441,13 @@ export const workload = section('workload', {
     'the SQL that creates the tables, such as the output of pg_dump --schema-only, as ' +
       "text or {file: PATH}; default pgbench's tables",
   ),
+  migrations: optional(
+    z.union([z.string(), z.array(z.string({ error: 'must be SQL' }))], {
+      error: 'must be an SQL statement or a list of them',
+    }),
+    'SQL that changes `schema` before the run starts, such as CREATE INDEX: one statement or a ' +
+      'list; default none',
+  ),
   statistics: optional(
     statistics,
     'the size and value distribution of the tables in `schema`, by table name',

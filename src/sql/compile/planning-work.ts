@@ -43,6 +43,13 @@ export function planningWorkOf(world: PlannedWorld, plan: PlanNode): PlanningWor
   return { analysis: furtherTables * ANALYSIS.table + steps * ANALYSIS.step, planner };
 }
 
+/** The whole `PlanningWork` of a plain join of a few tables that have one index each. */
+export function joinPlanningTime(tables: number): number {
+  const joins = tables - 1;
+  const each = ANALYSIS.table + PLANNING.table + PLANNING.join;
+  return joins * each + ((joins * (joins - 1)) / 2) * PLANNING.joinBelow;
+}
+
 /** Returns one entry for each table that the statement names, subqueries included. */
 function scannedTables(world: PlannedWorld, nodes: readonly PlanNode[]): PlannedTable[] {
   const byAlias = new Map<string, PlannedTable>();

@@ -35,6 +35,8 @@ export interface PlanRequest {
   readonly schema: string;
   /** The commands that create partitions, run after the schema. */
   readonly partitions: readonly { readonly table: string; readonly sql: string }[];
+  /** SQL that runs after the partitions are created; absent if there is none. */
+  readonly migrations?: readonly string[];
   readonly facts: Facts;
   /** The simulated server's version, which determines the layout of tables and indexes. */
   readonly version: number;
@@ -49,6 +51,27 @@ export interface PlanRequest {
     readonly distribute: readonly (readonly [table: string, column: string])[];
     readonly key?: string;
   };
+}
+
+/** Returns the offset of each migration, as if each followed the schema on a new line. */
+export function migrationOffsets({ schema, migrations = [] }: SchemaTexts): number[] {
+  let end = schema.length;
+  return migrations.map(({ length }) => {
+    end += 1 + length;
+    return end - length;
+  });
+}
+
+type SchemaTexts = Pick<PlanRequest, 'schema' | 'migrations'>;
+
+/** Returns the migration that an offset lies in and the offset there; null within the schema. */
+export function migrationAt(
+  texts: SchemaTexts,
+  offset: number,
+): { index: number; offset: number } | null {
+  const starts = migrationOffsets(texts);
+  const index = starts.findLastIndex((start) => start <= offset);
+  return index < 0 ? null : { index, offset: offset - starts[index]! };
 }
 
 /** Serializes a request, for use as a cache key. */

@@ -4,7 +4,7 @@ import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
-import { problemText } from '../../scenario/problem.ts';
+import { backgroundWarnings } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { coverageOf, isWithinNoise } from '../confirmation.ts';
 import { scaleLoad } from '../load.ts';
@@ -44,7 +44,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   const screened = capacity ? peak.nearest(capacity.factor) : shown;
   const start = Object.assign({}, ...peaks.map((each) => each.start));
   const ascending = (probes: readonly Judged[]) => [...probes].sort((a, b) => a.factor - b.factor);
-  const known = new Set(run.warnings.map(problemText));
+  const known = backgroundWarnings(run.warnings);
   const judged = passed.find(({ isFullRun }) => isFullRun) ?? screened;
   const deciding = [shown, ...passed, ...repeated, ...(capacity ? others : [])];
   const confirmation = passed.length > 0 ? confirmationOf(confirmed!, found!) : null;

@@ -30,6 +30,9 @@ function sharded(run: Run, primary: Server, guess: Distribution, count: number):
   const standbys = standbysFor(run, primary, name, count);
   const { max_connections, max_prepared_transactions } = primary.settings;
   const schema = [run.scenario.workload.schema, ';', ...drops, ''].join('\n');
+  // A migration may have added a constraint, so the drops then follow the migrations.
+  const { migrations } = run.values['workload'] as { migrations?: string | string[] };
+  const editsSchema = drops.length > 0 && migrations === undefined;
   const keys = Object.entries(distribute).filter(([, column]) => column !== 'reference');
   return {
     summary: `Citus with ${count} workers`,
@@ -41,9 +44,11 @@ function sharded(run: Run, primary: Server, guess: Distribution, count: number):
       }),
       citus: { coordinator: primary.name, workers: [name], shard_count: 32 },
       'workload.distribute': distribute,
-      ...(drops.length > 0 && { 'workload.schema': schema }),
+      ...(editsSchema && { 'workload.schema': schema }),
+      ...(drops.length > 0 &&
+        !editsSchema && { 'workload.migrations': [migrations, drops].flat() }),
     },
-    ...(drops.length > 0 && { schemaEdits: drops }),
+    ...(editsSchema && { schemaEdits: drops }),
     adds: [
       'a network hop for every statement',
       'two-phase commit for writes to several workers',

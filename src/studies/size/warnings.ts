@@ -3,7 +3,7 @@ import { findDisk } from '../../hardware/presets/disks.ts';
 import { formatBytes, formatPercent } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
-import { problemText } from '../../scenario/problem.ts';
+import { backgroundWarnings } from '../../scenario/problem.ts';
 import { type Candidate, machineOf } from './candidate.ts';
 import { standbysText } from './describe.ts';
 import { growingByRange } from './grown-data.ts';
@@ -177,7 +177,7 @@ function growthWarning(
 
 /** The scenario's own warnings, of which an import has several per statement, get one line. */
 function runWarnings({ current }: Plan, result: RunResult): Warning[] {
-  const known = new Set(current.run.warnings.map(problemText));
+  const known = backgroundWarnings(current.run.warnings);
   const added = codedWarnings(result).filter(({ text }) => !known.has(text));
   return [
     ...added,

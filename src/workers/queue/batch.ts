@@ -12,11 +12,13 @@ export class Batch {
   readonly pending = new Map<string, number[]>();
   private readonly tasks: readonly Task[];
   private readonly outcomes: TaskOutcome[] = [];
+  private readonly policy: Pick<Job, 'continuesAfterErrors'>;
   private next = 0;
   /** The number of tasks that matter: all, or those up to the first outcome that `endsAll`. */
   private needed: number;
 
-  constructor({ tasks, jobs: _, ...shared }: Job, build: string) {
+  constructor({ tasks, jobs: _, continuesAfterErrors = false, ...shared }: Job, build: string) {
+    this.policy = { continuesAfterErrors };
     this.shared = shared;
     this.sharedId = contentId([build, shared]);
     this.ids = tasks.map((task) => contentId([this.sharedId, task]));
@@ -55,7 +57,7 @@ export class Batch {
     if (indices === undefined) return [];
     this.pending.delete(id);
     for (const index of indices) this.outcomes[index] = outcome;
-    if (endsAll(outcome)) {
+    if (endsAll(outcome, this.policy)) {
       this.needed = Math.min(this.needed, indices[0]! + 1);
       for (const [other, [first]] of this.pending) {
         if (first! >= this.needed) this.pending.delete(other);

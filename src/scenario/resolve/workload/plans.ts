@@ -10,6 +10,7 @@ import type { ReadScript } from '../../../sql/compile/reader.ts';
 import {
   errorText,
   MOST_SCHEMA_CHARACTERS,
+  migrationAt,
   PLAN_FORMAT,
   type PlanAnswer,
   type PlanError,
@@ -26,7 +27,7 @@ import { plainName, sqlName } from '../../../sql/compile/tables/names.ts';
 import { quoted } from '../../../sql/compile/tables/statistics.ts';
 import { formatMoment, type Moment } from '../../../workload/calendar.ts';
 import type { Scenario } from '../../model.ts';
-import type { Path } from '../../problem.ts';
+import type { Finding, Path } from '../../problem.ts';
 import type {
   ColumnStatistics,
   Partitions,
@@ -68,6 +69,11 @@ export function explainedStatements({ workload }: Scenario) {
 /** Returns Postgres's answer, or null if there is nothing to plan, no planner, or an error. */
 export function resolvePlans(context: Context, servers: Servers, parts: Parts): PlanAnswer | null {
   const { schema } = context.file.workload;
+  const migrations = migrationsOf(context);
+  if (schema === undefined && migrations.length > 0) {
+    const why = "cannot change pgbench's built-in tables; define the tables in workload.schema";
+    context.findings.problem(['workload', 'migrations'], why, { atKey: true });
+  }
   if (schema === undefined) return resolvePgbenchPlans(context, servers, parts);
   const scripts = collectScripts(
     scriptsOf(parts.transactions),
@@ -77,7 +83,7 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
   const primary = [...servers.servers.values()].find(({ standbyOf }) => standbyOf === null);
   if (primary === undefined) return null;
   const { settings, version } = primary;
-  const request = requestOf(schema, parts, scripts, settings, version);
+  const request = requestOf(schema, parts, scripts, settings, version, migrations);
   const planned = context.options.plans?.(request);
   if (planned === undefined) return null;
   if (planned.ok) {
@@ -87,6 +93,23 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
   }
   for (const error of planned.errors) reportError(context, error, scripts);
   return null;
+}
+
+function migrationsOf({ file }: Context): string[] {
+  return [file.workload.migrations ?? []].flat();
+}
+
+/** Returns where an offset of the planner lies: in the schema or in one of its migrations. */
+function schemaPosition(
+  context: Context,
+  offset: number,
+): Pick<Finding, 'path' | 'offset' | 'atKey'> {
+  const { schema = '', migrations: written } = context.file.workload;
+  const at = migrationAt({ schema, migrations: migrationsOf(context) }, offset);
+  if (at === null)
+    return { path: ['workload', 'schema'], ...(offset < 0 ? { atKey: true } : { offset }) };
+  const item = Array.isArray(written) ? [at.index] : [];
+  return { path: ['workload', 'migrations', ...item], offset: at.offset };
 }
 
 function isTooLong(context: Context, schema: string): boolean {
@@ -144,6 +167,7 @@ function requestOf(
   scripts: ReadonlyMap<string, ReadScript>,
   settings: PostgresSettings,
   version: number,
+  migrations: readonly string[] = [],
 ): PlanRequest {
   const statements = [...scripts].flatMap(([name, { parsed, statements }]) =>
     parsed.ok ? statementRequests(parsed.program, statements, name) : [],
@@ -154,7 +178,7 @@ function requestOf(
   const parts = [...partitions].flatMap(([table, each]) =>
     partitionCommands(table, each, schema).map((sql) => ({ table, sql })),
   );
-  const definitions = [schema, ...parts.map(({ sql }) => sql)].join(';');
+  const definitions = [schema, ...parts.map(({ sql }) => sql), ...migrations].join(';');
   const now = planningMoment(statements, given, definitions);
   return {
     format: PLAN_FORMAT,
@@ -166,6 +190,7 @@ function requestOf(
         sql: `CREATE TABLE ${table.value} PARTITION OF ${parent!.value} ${bound}`,
       })),
     ],
+    ...(migrations.length > 0 && { migrations }),
     facts: {
       ...factsOf(statistics, partitions, now === null ? null : given, schema),
       ...absentFacts(partitions, created),
@@ -255,13 +280,11 @@ function reportError(
   const why = errorText(error);
   const { at, offset } = error;
   switch (at.kind) {
-    case 'schema':
-      context.findings.problem(
-        ['workload', 'schema'],
-        why,
-        offset < 0 ? { atKey: true } : { offset },
-      );
+    case 'schema': {
+      const { path, ...where } = schemaPosition(context, offset);
+      context.findings.problem(path, why, where);
       return;
+    }
     case 'statement': {
       const [name, statement] = statementAt(scripts, at.index);
       const path = scriptPath(context, name);
@@ -300,8 +323,8 @@ function warn(
   } else if (written !== null) {
     findings.warning('guessed-statistics', written, message, { what, atKey: true });
   } else {
-    const where = offset < 0 ? { atKey: true } : { offset };
-    findings.warning('approximated-sql', ['workload', 'schema'], message, { what, ...where });
+    const { path, ...where } = schemaPosition(context, offset);
+    findings.warning('approximated-sql', path, message, { what, ...where });
   }
 }
 

@@ -19,6 +19,7 @@ import { kindOf } from '../../parse/parser.ts';
 import type { PlanningSession } from '../session.ts';
 import { chooseDatabase, clientPath, type Database, guessSchemas, tablesOf } from './databases.ts';
 import { dumpedFacts } from './dump-statistics.ts';
+import { readMigrations } from './migrations.ts';
 import { qualified } from './rewrite.ts';
 import { SchemaRunner } from './runner.ts';
 import { calledFunction, readSchema, type SchemaCommand } from './script.ts';
@@ -61,7 +62,8 @@ export async function loadSchema(
   }
 
   const steps = database.sections.flatMap((section) => section.steps);
-  const commands = steps.filter((step) => step.kind === 'run');
+  const migrations = readMigrations(session, request);
+  const commands = [...steps, ...migrations].filter((step) => step.kind === 'run');
   const isEnclosed = session.server.discard === undefined || canRollBack(commands);
   session.hasCommitted = !isEnclosed;
   if (isEnclosed) await session.must('BEGIN');
@@ -81,6 +83,16 @@ export async function loadSchema(
   await setPath(session, path);
   const guessed = await guessSchemas(session, request.statements);
   if (guessed.length > 0) await setPath(session, [...path, ...guessed]);
+  if (migrations.length > 0) {
+    await runner.migrate(migrations);
+    session.position = { at: SCHEMA, offset: -1 };
+    if (session.errors.length > 0) return null;
+    await resetSession(session);
+    for (const [table, rows] of await takeRows(session, runner.counted)) {
+      counted.set(table, (counted.get(table) ?? 0) + rows);
+    }
+    await setPath(session, [...path, ...guessed]);
+  }
 
   const catalog = catalogSchema.parse((await session.must(CATALOG_QUERY))[0]!['catalog']);
   for (const error of versionErrors(commands, catalog, request.version)) {

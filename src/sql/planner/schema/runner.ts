@@ -12,7 +12,7 @@ import { MissingExtensions } from './missing-extensions.ts';
 import { createdBy, mentionsAny } from './objects.ts';
 import { isHarmless, repairFor } from './repairs.ts';
 import { qualified, withoutConcurrently } from './rewrite.ts';
-import type { CountedRows, SchemaCommand, Section } from './script.ts';
+import type { CountedRows, SchemaCommand, SchemaStep, Section } from './script.ts';
 import { TIMEOUT_HINT, timeLimits } from './time-limits.ts';
 
 const MOST_ERRORS = 50;
@@ -30,7 +30,7 @@ export class SchemaRunner {
   private readonly limits = timeLimits();
   private readonly session: PlanningSession;
   /** The whole schema runs inside pgherd's own transaction, which must not end. */
-  private readonly isEnclosed: boolean;
+  private isEnclosed: boolean;
   private inTransaction: boolean;
   /** `counted` as it was when the script's open transaction began. */
   private countedBefore = new Map<number, number>();
@@ -47,7 +47,7 @@ export class SchemaRunner {
     this.inTransaction = isEnclosed;
   }
 
-  async run(sections: readonly Section[]): Promise<void> {
+  async run(sections: readonly Pick<Section, 'steps'>[]): Promise<void> {
     const { session } = this;
     const { schemaSeconds } = this.limits;
     const deadline = performance.now() + schemaSeconds * 1000;
@@ -67,6 +67,13 @@ export class SchemaRunner {
       }
     }
     if (this.inTransaction && !this.isEnclosed) await session.server.query('COMMIT');
+  }
+
+  /** Runs migrations in the transaction that the caller has opened after `run`. */
+  async migrate(steps: SchemaStep[]): Promise<void> {
+    this.isEnclosed = this.inTransaction = true;
+    this.counted.clear();
+    await this.run([{ steps }]);
   }
 
   private async command(command: SchemaCommand): Promise<void> {
