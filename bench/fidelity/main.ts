@@ -2,7 +2,8 @@
  * `npm run fidelity`: simulates each measured experiment, with the calibrated profile and with
  * default settings, replays published cloud results, and writes the summary to
  * reports/fidelity.md. `--cloud` runs only the cloud results and rewrites only their section;
- * `--storage` and `--citus` do the same for the storage architectures and for Citus.
+ * `--storage` and `--citus` do the same for the storage architectures and for Citus, and `--twin`
+ * for the imported applications, which need real servers (see twin/README.md).
  *
  * `--only V1,V5`, `--data DIR` (measurements laid out as in bench/fidelity/data) and `--defaults`
  * (default settings instead of the profile) print the detailed report instead. `--json FILE` also
@@ -14,6 +15,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { formatProblem } from '../../src/scenario/problem.ts';
+import { PostgresMissing } from '../../test/helpers/real-postgres.ts';
 import { CITUS_HEADING, citusSection } from './citus/section.ts';
 import { recordCloud } from './cloud/record.ts';
 import { CLOUD_HEADING } from './cloud/section.ts';
@@ -23,6 +25,9 @@ import { reportOf } from './report.ts';
 import { STORAGE_EXPERIMENTS } from './storage/catalog.ts';
 import { STORAGE_HEADING, storageSection } from './storage/section.ts';
 import { summaryOf } from './summary.ts';
+import { TWIN_USAGE, twinOptions } from './twin/options.ts';
+import { recordedTwin, recordTwin } from './twin/record.ts';
+import { withTwin } from './twin/section.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = resolve(ROOT, 'bench/fidelity/data');
@@ -31,7 +36,8 @@ const USAGE =
   'npm run fidelity -- [--data DIR] [--only V1,V5] [--defaults] [--json FILE] [--no-ablations]\n' +
   'npm run fidelity -- --cloud\n' +
   'npm run fidelity -- --citus\n' +
-  'npm run fidelity -- --storage [--only P1.1,P1.3]';
+  'npm run fidelity -- --storage [--only P1.1,P1.3]\n' +
+  TWIN_USAGE;
 
 interface Arguments {
   readonly folder: string;
@@ -92,7 +98,8 @@ export interface Outputs {
 const CLEAR = '\r\x1b[2K';
 
 /** Runs the harness with the arguments of a command line; returns the exit status. */
-export function main(given: readonly string[], { out, err }: Outputs): number {
+export function main(given: readonly string[], { out, err }: Outputs): number | Promise<number> {
+  if (given.includes('--twin')) return twin(given, { out, err });
   const options = argumentsOf(given);
   if (typeof options === 'string') {
     err.write(`${options}\n${USAGE}\n`);
@@ -135,13 +142,41 @@ export function main(given: readonly string[], { out, err }: Outputs): number {
       const [before] = readFileSync(REPORT, 'utf8').split(`\n${CLOUD_HEADING}`);
       writeFileSync(REPORT, `${before}\n${cloud()}`);
       out.write(`${REPORT}\n`);
-    } else publish(measure, () => `${citus()}\n${storage()}\n${cloud()}`, options, out);
+    } else {
+      const sections = () => [recordedTwin(), citus(), storage(), cloud()].join('\n');
+      publish(measure, sections, options, out);
+      if (isSummary(options)) return twin([], { out: err, err });
+    }
     return 0;
   } catch (error) {
     if (!(error instanceof BadMeasurements)) throw error;
     err.write(`${error.problems.map(formatProblem).join('\n')}\n`);
     return 2;
   }
+}
+
+/** Measures the imported applications, and rewrites their section if there is a new result. */
+async function twin(given: readonly string[], { out, err }: Outputs): Promise<number> {
+  const options = twinOptions(given);
+  if (typeof options === 'string') {
+    err.write(`${options}\n${USAGE}\n`);
+    return 2;
+  }
+  try {
+    if (!(await recordTwin(options, (text) => out.write(text)))) return 0;
+  } catch (error) {
+    if (!(error instanceof PostgresMissing)) throw error;
+    err.write(`The imported applications were not measured. ${error.message}\n`);
+    return 2;
+  }
+  writeFileSync(REPORT, withTwin(readFileSync(REPORT, 'utf8'), recordedTwin(), CITUS_HEADING));
+  out.write(`${REPORT}\n`);
+  return 0;
+}
+
+/** Whether the arguments ask for the whole of reports/fidelity.md. */
+function isSummary({ folder, only, defaults }: Arguments): boolean {
+  return folder === DATA && only === null && !defaults;
 }
 
 /** Returns `report` with `section` as its Citus section, before the storage and cloud sections. */
@@ -155,13 +190,13 @@ export function withCitus(report: string, section: string): string {
 function publish(
   measure: (changes?: Partial<Arguments>) => Fidelity,
   publishedResults: () => string,
-  { folder, only, json, defaults }: Arguments,
+  options: Arguments,
   out: Outputs['out'],
 ): void {
+  const { folder, json, defaults } = options;
   const isBundled = folder === DATA;
-  const isSummary = isBundled && only === null && !defaults;
-  const fidelity = measure(isSummary ? { ablations: false } : {});
-  if (isSummary) {
+  const fidelity = measure(isSummary(options) ? { ablations: false } : {});
+  if (isSummary(options)) {
     const summary = summaryOf(fidelity.results, measure({ defaults: true }).results);
     writeFileSync(REPORT, `${summary}\n${publishedResults()}`);
     if (json !== '-') out.write(`${REPORT}\n`);
@@ -177,5 +212,8 @@ function publish(
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  process.exitCode = main(process.argv.slice(2), { out: process.stdout, err: process.stderr });
+  process.exitCode = await main(process.argv.slice(2), {
+    out: process.stdout,
+    err: process.stderr,
+  });
 }

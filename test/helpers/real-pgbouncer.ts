@@ -59,6 +59,11 @@ export class RealPgbouncer {
     return pooler;
   }
 
+  /** Restricts the process to one core. */
+  pin(core: number): void {
+    execFileSync('taskset', ['-a', '-c', '-p', String(core), String(this.child.pid)]);
+  }
+
   /** Connects a client. The database `pgbouncer` is the admin console. */
   async connect(database = 'postgres'): Promise<pg.Client> {
     const client = new pg.Client({

@@ -6,6 +6,7 @@ import {
   existsSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -59,6 +60,8 @@ export async function freePort(): Promise<number> {
 /** Call `stop` in `afterAll`. The server also stops when the process exits or is interrupted. */
 export class RealPostgres {
   readonly port: number;
+  /** The core that the server's processes are pinned to; null for any. */
+  private readonly core: number | null;
   private readonly binaries = findBinaries();
   private readonly account = serverAccount();
   private readonly folder = mkdtempSync(join(tmpdir(), 'pgherd-postgres-'));
@@ -69,8 +72,9 @@ export class RealPostgres {
     process.kill(process.pid, signal);
   };
 
-  private constructor(port: number) {
+  private constructor(port: number, core: number | null = null) {
     this.port = port;
+    this.core = core;
     if (this.account !== null) chownSync(this.folder, this.account.uid, this.account.gid);
     process.on('exit', this.onExit).on('SIGINT', this.onSignal).on('SIGTERM', this.onSignal);
   }
@@ -99,9 +103,23 @@ export class RealPostgres {
     return server;
   }
 
+  /** Starts a copy of a data directory that `stopAndKeep` left. The original is only read. */
+  static async startCopy(
+    directory: string,
+    settings: Readonly<Record<string, string>> = {},
+    core: number | null = null,
+  ): Promise<RealPostgres> {
+    const server = new RealPostgres(await freePort(), core);
+    server.boot(settings, () => {
+      execFileSync('cp', ['-a', directory, server.data]);
+      server.run('initdb', ['--sync-only', '-D', server.data]);
+    });
+    return server;
+  }
+
   /** Starts a streaming standby of this server under an application name. */
-  async startStandby(name: string): Promise<RealPostgres> {
-    const standby = new RealPostgres(await freePort());
+  async startStandby(name: string, core: number | null = null): Promise<RealPostgres> {
+    const standby = new RealPostgres(await freePort(), core);
     const source = `${this.url('postgres')}?application_name=${name}`;
     standby.boot({}, () => {
       standby.run('pg_basebackup', ['-d', source, '-D', standby.data, '-R', '-N', '-c', 'fast']);
@@ -120,8 +138,10 @@ export class RealPostgres {
   }
 
   /** Runs one of PostgreSQL's programs and returns its standard output. Throws if it fails. */
-  run(program: string, words: readonly string[], input = ''): string {
-    return execFileSync(join(this.binaries, program), words, {
+  run(program: string, words: readonly string[], input = '', core: number | null = null): string {
+    const pinning = core === null ? [] : ['taskset', '-c', String(core)];
+    const [command, ...rest] = [...pinning, join(this.binaries, program), ...words];
+    return execFileSync(command!, rest, {
       ...this.account,
       cwd: this.folder,
       env: { PATH: process.env['PATH'], LC_ALL: 'C' },
@@ -136,6 +156,18 @@ export class RealPostgres {
   file(name: string, text: string): string {
     writeFileSync(join(this.folder, name), text, { mode: 0o644 });
     return join(this.folder, name);
+  }
+
+  /** The process ID of the postmaster. */
+  get pid(): number {
+    return Number.parseInt(readFileSync(join(this.data, 'postmaster.pid'), 'utf8'), 10);
+  }
+
+  /** Shuts down cleanly, which saves the statistics, and moves the data to a new `directory`. */
+  stopAndKeep(directory: string): void {
+    this.run('pg_ctl', ['-D', this.data, '-m', 'fast', '-w', 'stop']);
+    execFileSync('mv', [this.data, directory]);
+    this.stop();
   }
 
   stop(): void {
@@ -154,7 +186,8 @@ export class RealPostgres {
         ([name, value]) => `${name} = '${value}'\n`,
       );
       appendFileSync(join(this.data, 'postgresql.conf'), lines.join(''));
-      this.run('pg_ctl', ['-D', this.data, '-l', join(this.folder, 'log'), '-w', 'start']);
+      const log = join(this.folder, 'log');
+      this.run('pg_ctl', ['-D', this.data, '-l', log, '-w', 'start'], '', this.core);
     } catch (error) {
       this.stop();
       throw error;

@@ -1,0 +1,152 @@
+/** Imports a server and answers the questions with pgherd's commands, as a user would. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { parse } from 'yaml';
+import { type Reading, read } from '../../../src/measure/reading.ts';
+import type { Application } from './application.ts';
+import { CONNECTIONS } from './load.ts';
+import { POOL_SIZE, pooledProtocol, spreadsheetAnswers } from './questions.ts';
+import { type Base, type Match, type Prediction, QUESTIONS, type Question } from './records.ts';
+import { DATABASE, withCopy } from './server.ts';
+
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+const APP = 'workload.clients.app';
+
+/** Runs a pgherd command. */
+export type Pgherd = (
+  words: readonly string[],
+) => Promise<{ status: number | null; out: string; err: string }>;
+
+/** Runs the source of this checkout in a new process. */
+export const fromSource: Pgherd = async (words) => {
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    ['--import', 'tsx', 'src/cli/main.ts', ...words],
+    { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 28 },
+  );
+  return { status, out: stdout, err: stderr };
+};
+
+/** Imports a copy of `cluster` to the file `scenario`; returns the import's length in seconds. */
+export function importCluster(
+  application: Application,
+  cluster: string,
+  base: Base,
+  scenario: string,
+  pgherd: Pgherd = fromSource,
+): Promise<number> {
+  return withCopy(application, cluster, {}, async (server) => {
+    const hardware = [
+      ...['--cores', '1', '--memory', `${Math.floor(totalmem() / 2 ** 30)}GB`],
+      ...['--cpu', `${(100 * base.cpuUtilization).toFixed(1)}%`],
+    ];
+    const takesHardware = (await pgherd(['import', '--help'])).out.includes('--cpu');
+    const start = performance.now();
+    const { status, err } = await pgherd([
+      ...['import', server.url(DATABASE), '--period', `${base.seconds}s`],
+      ...(takesHardware ? hardware : []),
+      ...['-o', scenario, '--force'],
+    ]);
+    if (status !== 0 && status !== 1) throw new Error(`pgherd import failed: ${err}`);
+    return (performance.now() - start) / 1000;
+  });
+}
+
+/** Returns the values that a user knows and that Postgres does not report. */
+function knownFacts({ protocol }: Application, { roundTripMs, flushMs }: Base): object {
+  return {
+    'hardware.db.cores': 1,
+    'hardware.db.disk': { kind: 'nvme', fsync: `${flushMs.toFixed(3)}ms` },
+    'network.rtt': { 'same-zone': `${roundTripMs.toFixed(3)}ms` },
+    [`${APP}.count`]: CONNECTIONS,
+    [`${APP}.protocol`]: protocol,
+  };
+}
+
+/**
+ * Verifies the imported `scenario` and answers `questions`. The import may group statements into
+ * other transactions than pgbench's scripts, so loads are converted by their ratio to today's.
+ */
+export async function predict(
+  application: Application,
+  base: Base,
+  scenario: string,
+  questions: readonly Question[] = QUESTIONS,
+  pgherd: Pgherd = fromSource,
+): Promise<Omit<Prediction, 'importSeconds'>> {
+  const failures: string[] = [];
+  const json = async (words: readonly string[]) => {
+    const { status, out, err } = await pgherd(words);
+    if (out.startsWith('{')) return JSON.parse(out);
+    failures.push(`pgherd ${words.join(' ')} exited with ${status}: ${err.trim()}`);
+    return null;
+  };
+  const simulate = (command: string, changes: object, ...flags: string[]) => {
+    const set = Object.entries({ ...knownFacts(application, base), ...changes }).flatMap(
+      ([path, value]) => ['--set', `${path}=${JSON.stringify(value)}`],
+    );
+    return json([command, scenario, '--base-only', '--jobs', '1', ...set, ...flags, '--json', '-']);
+  };
+  const run = async (changes: object, answer: (metrics: Reading) => number | null) => {
+    const result = await simulate('run', changes);
+    return result && answer(read(result.runs[0].metrics));
+  };
+  const { workload, servers } = parse(readFileSync(scenario, 'utf8'));
+  const rate = Number.parseFloat(workload.clients.app.rate);
+  const { zone } = servers.pg1;
+  const cpu = (metrics: Reading) => metrics.value('servers.pg1.cpu.utilization');
+  const milliseconds = (name: string) => (metrics: Reading) => {
+    const seconds = metrics.value(name);
+    return seconds === null ? null : 1000 * seconds;
+  };
+  const predictions: Record<Question, () => Promise<number | null>> = {
+    doubleLoad: () => run({ [`${APP}.rate`]: `${2 * rate}/s` }, cpu),
+    async capacity() {
+      const slo = `latency.p99 < ${application.p99LimitMs}ms`;
+      const headroom = (await simulate('capacity', {}, '--slo', slo))?.variants[0].headroom ?? null;
+      return headroom === null ? null : headroom * base.tps;
+    },
+    index: () => run({ 'workload.migrations': [application.index.create] }, cpu),
+    smallBuffers: () =>
+      run({ 'postgresql.shared_buffers': application.smallSharedBuffers }, (metrics) => {
+        const reads = metrics.amount('servers.pg1.buffers.reads') / metrics.amount('latency.count');
+        return (reads * rate) / base.tps;
+      }),
+    standby: () =>
+      run(
+        {
+          'servers.standby': { zone, hardware: 'db', standby_of: 'pg1' },
+          'postgresql.synchronous_standby_names': 'standby',
+        },
+        milliseconds('latency.write.mean'),
+      ),
+    pool: () =>
+      run(
+        {
+          pgbouncer: {
+            pool: { zone, server: 'pg1', pool_mode: 'transaction', default_pool_size: POOL_SIZE },
+          },
+          [`${APP}.connect`]: 'pgbouncer.pool',
+          [`${APP}.protocol`]: pooledProtocol(application),
+        },
+        milliseconds('latency.p99'),
+      ),
+  };
+  const verified: Match | null = await json(['verify', scenario, '--json']);
+  const answers = {} as Record<Question, number | null>;
+  for (const question of QUESTIONS) {
+    answers[question] = questions.includes(question) ? await predictions[question]() : null;
+  }
+  return {
+    match: verified && {
+      verdict: verified.verdict,
+      totals: verified.totals,
+      overlap: verified.overlap,
+    },
+    pgherd: answers,
+    spreadsheet: spreadsheetAnswers(application, base),
+    failures,
+  };
+}

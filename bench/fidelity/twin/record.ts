@@ -1,0 +1,87 @@
+/** Runs the steps for each application in order, and stores the results beside the code. */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type Application, applicationNames, readApplication } from './application.ts';
+import { measureBase, measureTruth } from './measure.ts';
+import type { Step, TwinOptions } from './options.ts';
+import { importCluster, predict } from './predict.ts';
+import {
+  type Base,
+  type Prediction,
+  QUESTIONS,
+  type Result,
+  readRecord,
+  type Truth,
+  writeRecord,
+} from './records.ts';
+import { comparison, twinSection } from './section.ts';
+
+const resultFile = (name: string) =>
+  fileURLToPath(new URL(`results/${name}.json`, import.meta.url));
+
+/** Returns the report's section for the stored results. */
+export function recordedTwin(): string {
+  return twinSection(
+    applicationNames().flatMap((name) => {
+      const result = readRecord<Result>(resultFile(name));
+      return result ? [[readApplication(name), result] as const] : [];
+    }),
+  );
+}
+
+/** Runs the chosen steps; returns whether any stored result changed. */
+export async function recordTwin(
+  options: TwinOptions,
+  log: (text: string) => void,
+): Promise<boolean> {
+  const parent = options.directory ?? mkdtempSync(join(tmpdir(), 'pgherd-twin-'));
+  let hasRecorded = false;
+  try {
+    for (const name of options.applications) {
+      const result = await runSteps(readApplication(name), join(parent, name), options, log);
+      if (result === null) continue;
+      mkdirSync(dirname(resultFile(name)), { recursive: true });
+      writeRecord(resultFile(name), result);
+      hasRecorded = true;
+    }
+  } finally {
+    if (options.directory === null) rmSync(parent, { recursive: true, force: true });
+  }
+  return hasRecorded;
+}
+
+/** Returns null unless all questions were asked and `folder` has the records of all steps. */
+async function runSteps(
+  application: Application,
+  folder: string,
+  { steps, questions, seconds }: TwinOptions,
+  log: (text: string) => void,
+): Promise<Result | null> {
+  const cluster = join(folder, 'data');
+  const file = (step: Step) => join(folder, `${step}.json`);
+  const step = async <T extends object>(name: Step, perform: () => Promise<T>) => {
+    if (steps.includes(name)) {
+      log(`${application.name}: ${name}\n`);
+      writeRecord(file(name), await perform());
+    }
+    return readRecord<T>(file(name));
+  };
+  mkdirSync(folder, { recursive: true });
+  const base = (await step<Base>('base', () => measureBase(application, cluster, 2 * seconds)))!;
+  const prediction = await step<Prediction>('prediction', async () => {
+    const scenario = join(folder, 'scenario.yaml');
+    const importSeconds = await importCluster(application, cluster, base, scenario);
+    const predicted = await predict(application, base, scenario, questions);
+    for (const failure of predicted.failures) log(`${failure}\n`);
+    return { ...predicted, importSeconds };
+  });
+  const truth = await step<Truth>('truth', () =>
+    measureTruth(application, cluster, base, seconds, questions),
+  );
+  if (prediction) log(`\n${comparison(application, prediction, truth?.answers ?? null)}\n`);
+  if (!prediction || !truth || questions.length < QUESTIONS.length) return null;
+  const { statements: _, ...totals } = base;
+  return { base: totals, prediction, truth };
+}

@@ -1,0 +1,93 @@
+/** The JSON records that pass between the steps of the harness. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+export const QUESTIONS = [
+  'doubleLoad',
+  'capacity',
+  'index',
+  'smallBuffers',
+  'standby',
+  'pool',
+] as const;
+
+export type Question = (typeof QUESTIONS)[number];
+
+/** An answer to each question, in the unit of `questions.ts`; null if there is none. */
+export type Answers = Readonly<Record<Question, number | null>>;
+
+/** A row of pg_stat_statements. */
+export interface StatementTotals {
+  readonly query: string;
+  readonly calls: number;
+  readonly rows: number;
+  readonly executionMs: number;
+  readonly planningMs: number;
+  readonly buffers: number;
+  readonly reads: number;
+  readonly walBytes: number;
+}
+
+/** One measured run. A transaction is one run of a pgbench script. */
+export interface Observation {
+  readonly seconds: number;
+  readonly tps: number;
+  readonly cpuUtilization: number;
+  readonly p99Ms: number;
+  readonly writeMeanMs: number;
+  readonly buffersPerTransaction: number;
+  readonly readsPerTransaction: number;
+  readonly statements: readonly StatementTotals[];
+}
+
+/** Today's figures: all that a prediction may use. */
+export interface Base extends Observation {
+  readonly version: string;
+  readonly databaseBytes: number;
+  readonly roundTripMs: number;
+  /** The time that a commit's WAL flush adds for a lone client. */
+  readonly flushMs: number;
+}
+
+type Pair = { readonly server: number; readonly model: number } | null;
+
+/** The summary of `pgherd verify --json`. */
+export interface Match {
+  readonly verdict: 'good' | 'fair' | 'poor';
+  readonly totals: Readonly<
+    Record<'executionTime' | 'buffers' | 'walBytes' | 'cpuUtilization', Pair>
+  >;
+  readonly overlap: number;
+}
+
+export interface Prediction {
+  /** Null if `pgherd verify` gave no result. */
+  readonly match: Match | null;
+  readonly importSeconds: number;
+  readonly pgherd: Answers;
+  readonly spreadsheet: Answers;
+  /** The message of each command that gave no result. */
+  readonly failures: readonly string[];
+}
+
+export interface Truth {
+  /** The length of each measurement. */
+  readonly seconds: number;
+  readonly answers: Answers;
+  /** The loads that the search for the capacity tried. */
+  readonly probes: readonly { rate: number; tps: number; p99Ms: number; passed: boolean }[];
+}
+
+export interface Result {
+  readonly base: Omit<Base, 'statements'>;
+  readonly prediction: Prediction;
+  readonly truth: Truth;
+}
+
+/** Returns null if the file does not exist. */
+export function readRecord<T>(file: string): T | null {
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as T) : null;
+}
+
+export function writeRecord(file: string, record: object): void {
+  writeFileSync(file, `${JSON.stringify(record, null, 2)}\n`);
+}
