@@ -83,11 +83,11 @@ export async function predict(
     failures.push(`pgherd ${words.join(' ')} exited with ${status}: ${err.trim()}`);
     return null;
   };
-  const simulate = (command: string, changes: object, ...flags: string[]) => {
+  const simulate = (command: string, changes: object) => {
     const set = Object.entries({ ...knownFacts(application, base), ...changes }).flatMap(
       ([path, value]) => ['--set', `${path}=${JSON.stringify(value)}`],
     );
-    return json([command, scenario, '--base-only', '--jobs', '1', ...set, ...flags, '--json', '-']);
+    return json([command, scenario, '--base-only', '--jobs', '1', ...set, '--json', '-']);
   };
   const run = async (changes: object, answer: (metrics: Reading) => number | null) => {
     const result = await simulate('run', changes);
@@ -104,8 +104,8 @@ export async function predict(
   const predictions: Record<Question, () => Promise<number | null>> = {
     doubleLoad: () => run({ [`${APP}.rate`]: `${2 * rate}/s` }, cpu),
     async capacity() {
-      const slo = `latency.p99 < ${application.p99LimitMs}ms`;
-      const headroom = (await simulate('capacity', {}, '--slo', slo))?.variants[0].headroom ?? null;
+      const slo = [`latency.p99 < ${application.p99LimitMs}ms`];
+      const headroom = (await simulate('capacity', { slo }))?.variants[0].headroom ?? null;
       return headroom === null ? null : headroom * base.tps;
     },
     index: () => run({ 'workload.migrations': [application.index.create] }, cpu),

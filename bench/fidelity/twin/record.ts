@@ -77,9 +77,13 @@ async function runSteps(
     for (const failure of predicted.failures) log(`${failure}\n`);
     return { ...predicted, importSeconds };
   });
-  const truth = await step<Truth>('truth', () =>
-    measureTruth(application, cluster, base, seconds, questions),
-  );
+  const truth = await step<Truth>('truth', async () => {
+    const fresh = await measureTruth(application, cluster, base, seconds, questions);
+    const kept = readRecord<Truth>(file('truth')) ?? fresh;
+    const asked = Object.fromEntries(questions.map((each) => [each, fresh.answers[each]]));
+    const { probes } = questions.includes('capacity') ? fresh : kept;
+    return { seconds, answers: { ...kept.answers, ...asked }, probes };
+  });
   if (prediction) log(`\n${comparison(application, prediction, truth?.answers ?? null)}\n`);
   if (!prediction || !truth || questions.length < QUESTIONS.length) return null;
   const { statements: _, ...totals } = base;
