@@ -15,6 +15,7 @@ import { type Group, groupStatements } from './statements/grouping.ts';
 import { placeholderStatements, statementOf } from './statements/placeholder.ts';
 import { type Transaction, transactionsOf } from './statements/scripts.ts';
 import { type Selection, type Statement, weightOf } from './statements/selection.ts';
+import { linksAmong } from './statements/statement-keys.ts';
 import { statisticsOf } from './statistics.ts';
 import type { SchemaOutline } from './table-outline.ts';
 
@@ -71,7 +72,8 @@ export function completeLoad(
     transactions: draft.workload.activity?.transactions ?? null,
   };
   const hasTables = schema.tables.size > 0;
-  const imported = hasTables ? without(groupStatements(selection?.statements ?? [], evidence)) : [];
+  const selected = hasTables ? (selection?.statements ?? []) : [];
+  const imported = without(groupStatements(selected, evidence, linksAmong(selected, schema)));
   draft.delete(['workload']);
   let groups = imported;
   if (imported.length === 0 && hasTables) {

@@ -5,9 +5,10 @@ import { type Evidence, groupStatements } from '../../src/import/statements/grou
 /** Upper-case names write. Returns the transactions as `count: members`, with `*` for repeats. */
 function grouped(calls: Record<string, number>, evidence: Partial<Evidence>): string[] {
   const statements = Object.entries(calls).map(([name, count]) => {
-    return { name, calls: count, writes: name !== name.toLowerCase() };
+    return { name, sql: name, calls: count, writes: name !== name.toLowerCase() };
   });
   const groups = groupStatements(statements, { begins: null, transactions: null, ...evidence });
+  groups.sort((a, b) => b.count - a.count);
   return groups.map(({ count, members }) => {
     const names = members.map(
       ({ statement, repeats }) => statement.name + (repeats === 1 ? '' : `*${repeats}`),
@@ -57,6 +58,7 @@ describe('grouping statements into transactions', () => {
     const statement = fc.record({
       calls: fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.constantFrom(500, 501, 1000, 1500)),
       writes: fc.boolean(),
+      sql: fc.string(),
     });
     const count = fc.option(fc.integer({ min: 1, max: 20_000 }));
     fc.assert(

@@ -168,7 +168,9 @@ describe.each([LIBRARY, HELPDESK])('the application $database', (application) =>
     const total = scripts.reduce((sum, [weight]) => sum + weight, 0);
     const shares = scripts.map(([weight]) => (100 * weight) / total).sort((a, b) => b - a);
     expect(
-      Object.values<number>(run).map((share, at) => Math.abs(share - shares[at]!) < 3),
+      Object.values<number>(run)
+        .sort((a, b) => b - a)
+        .map((share, at) => Math.abs(share - shares[at]!) < 3),
     ).toEqual(shares.map(() => true));
   });
 

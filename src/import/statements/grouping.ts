@@ -1,10 +1,18 @@
 /**
- * Guesses transactions from call counts, because pg_stat_statements does not record which
- * statements ran together. Statements of one transaction are called equally often, or a whole
- * multiple of that. The counts of BEGIN and of commits say how far to take this.
+ * Guesses transactions, because pg_stat_statements does not record which statements ran together.
+ * Statements with the same count form a cluster. Each cluster is a transaction, runs in autocommit
+ * mode, or is a loop or an optional part of another transaction, as the links between statements
+ * and the counts of BEGIN and of commits suggest. Ties go by text, which does not vary.
  */
+import { isNear, isSame, MAX_REPEATS, repeatsOf } from './call-counts.ts';
+import { type Choice, chooseRoles, type Evidence, matchesBegins, type Role } from './roles.ts';
+import type { Link } from './statement-keys.ts';
+
+export type { Evidence };
 
 export interface Counted {
+  readonly sql: string;
+  readonly verb?: string;
   readonly calls: number;
   readonly writes: boolean;
 }
@@ -14,175 +22,274 @@ export interface Group<S> {
   readonly count: number;
   /** `repeats` is the mean number of executions in one transaction; it may be fractional. */
   readonly members: { readonly statement: S; repeats: number }[];
-  /** Whether it runs between BEGIN and COMMIT. */
+  /** Whether it runs between BEGIN and COMMIT. If not, each member commits by itself. */
   isExplicit: boolean;
 }
 
-export interface Evidence {
-  /** The calls of BEGIN; null if the source shows none. */
-  readonly begins: number | null;
-  /** An upper bound on the number of transactions; null if unknown. */
-  readonly transactions: number | null;
-}
+type LinkOf<S> = (earlier: S, later: S) => Link | null;
+/** Statements with the same count, in the order of their texts. */
+type Cluster<S> = readonly S[];
 
 /** Below this, equal counts are likely to be a coincidence. */
 const MIN_CALLS = 10;
-/** The server's counters lag and include its own transactions, so they are matched loosely. */
-const SLACK = 1.1;
-const MAX_REPEATS = 50;
 
-/** Whether two counts are equal, but for transactions that were in progress or failed. */
-function isNear(a: number, b: number): boolean {
-  return Math.abs(a - b) <= 0.005 * Math.max(a, b) + Math.min(2, a / 50);
-}
+/** The costs of running inside another transaction. A negative one needs no further evidence. */
+const ATTACH = { finishes: -2, lines: -0.6, exact: -0.5, child: 0.7, linked: 1.2, unrelated: 2.5 };
+/** The cost of taking equal counts for a coincidence. */
+const SPLIT = 3;
 
-const total = <S>(groups: readonly Group<S>[]) => groups.reduce((sum, each) => sum + each.count, 0);
-
-/** Groups statements into transactions. Each statement keeps its number of calls. */
+/** Groups statements into transactions, in the order of their texts. Each keeps its calls. */
 export function groupStatements<S extends Counted>(
   statements: readonly S[],
   evidence: Evidence,
+  linkOf: LinkOf<S> = () => null,
 ): Group<S>[] {
-  return new Grouping(statements, evidence).groups.sort((a, b) => b.count - a.count);
+  const groups = new Grouping(evidence, linkOf).group(statements);
+  for (const { members } of groups) members.sort((a, b) => byText(a.statement, b.statement));
+  const text = ({ members }: Group<S>) => ({ sql: members.map((m) => m.statement.sql).join('\n') });
+  return groups.sort((a, b) => byText(text(a), text(b)));
 }
 
+export function byText(a: { readonly sql: string }, b: { readonly sql: string }): number {
+  return Number(a.sql > b.sql) - Number(a.sql < b.sql);
+}
+
+const countOf = (cluster: Cluster<Counted>) => Math.max(...cluster.map(({ calls }) => calls));
+const writes = (cluster: Cluster<Counted>) => cluster.some((each) => each.writes);
+const statementsOf = <S>({ members }: Group<S>) => members.map(({ statement }) => statement);
+/** The members that ran as often as their group. */
+const leadersOf = <S extends Counted>(group: Group<S>) =>
+  statementsOf(group).filter(({ calls }) => isNear(calls, group.count));
+
 class Grouping<S extends Counted> {
-  groups: Group<S>[];
   private readonly evidence: Evidence;
+  private readonly linkOf: LinkOf<S>;
 
-  constructor(statements: readonly S[], evidence: Evidence) {
+  constructor(evidence: Evidence, linkOf: LinkOf<S>) {
     this.evidence = evidence;
-    this.groups = statements.map((statement) => groupOf([statement], statement.calls, false));
-    this.mergeEqualCounts(statements);
-    this.attachMultiples();
-    this.attachShared();
-    this.spendRemainingBegins();
-    this.foldToCommitCount();
+    this.linkOf = linkOf;
   }
 
-  private get explicit(): Group<S>[] {
-    return this.groups.filter(({ isExplicit }) => isExplicit);
+  group(statements: readonly S[]): Group<S>[] {
+    let best = this.choose(this.clustersOf(statements));
+    while (best.mismatch > SPLIT) {
+      const { clusters } = best;
+      const split = clusters
+        .filter(({ length }) => length > 1)
+        .map((cut) => this.choose([...clusters.filter((c) => c !== cut), ...this.halves(cut)]))
+        .reduce((a, b) => (b.cost < a.cost ? b : a), best);
+      if (split.cost + SPLIT >= best.cost) break;
+      best = split;
+    }
+    const having = (kind: Role['kind']) =>
+      best.clusters.filter((_, at) => best.roles[at]!.kind === kind);
+    const groups = [
+      ...having('explicit').map((cluster) => groupOf(cluster, true)),
+      ...having('autocommit').flatMap((cluster) => this.sequences(cluster)),
+    ];
+    const begins = best.roles.reduce((sum, role) => sum + role.begins, 0);
+    this.attach(having('attached'), groups, !matchesBegins(begins, this.evidence));
+    return this.joinFinishes(groups);
   }
 
-  /** The statements that still run on their own, writes and frequent ones first. */
-  private get single(): S[] {
-    return this.groups
-      .flatMap(({ isExplicit, members }) => (isExplicit ? [] : [members[0]!.statement]))
-      .sort((a, b) => Number(b.writes) - Number(a.writes) || b.calls - a.calls);
+  private has(link: Link, earlier: Cluster<S>, later: Cluster<S>): boolean {
+    return earlier.some((a) => later.some((b) => this.linkOf(a, b) === link));
   }
 
-  private get hasTooManyCommits(): boolean {
-    return total(this.groups) > SLACK * (this.evidence.transactions ?? Infinity);
+  private isLinked(one: Cluster<S>, other: Cluster<S>): boolean {
+    const links = (a: S, b: S) => {
+      const [forward, back] = [this.linkOf(a, b), this.linkOf(b, a)];
+      return (forward ?? back) !== null && forward !== 'consumes' && back !== 'consumes';
+    };
+    return one.some((a) => other.some((b) => links(a, b)));
   }
 
-  private hasBeginsFor(count: number): boolean {
-    return SLACK * (this.evidence.begins ?? 0) >= total(this.explicit) + count;
+  private clustersOf(statements: readonly S[]): Cluster<S>[] {
+    const clusters: S[][] = [];
+    for (const statement of [...statements].sort((a, b) => b.calls - a.calls)) {
+      const { calls } = statement;
+      const last = clusters.at(-1) ?? [];
+      const joins = last.length > 0 && isSame(last.at(-1)!.calls, calls);
+      if (joins && calls >= MIN_CALLS && isNear(last[0]!.calls, calls)) last.push(statement);
+      else clusters.push([statement]);
+    }
+    // Links allow for failed transactions too.
+    const belong = (a: S[], b: S[]) =>
+      countOf(a) >= MIN_CALLS && isNear(countOf(a), countOf(b)) && this.isLinked(a, b);
+    // Workers that keep up run as often as the transaction that adds their jobs.
+    return componentsOf(clusters, belong)
+      .map((parts) => parts.flat().sort(byText))
+      .flatMap((cluster) => partition(cluster, (each) => this.has('consumes', cluster, [each])));
   }
 
-  private remove(statement: S): void {
-    this.groups = this.groups.filter(
-      ({ isExplicit, members }) => isExplicit || members[0]!.statement !== statement,
+  /** Cuts a cluster where it is least linked, and there at the widest gap between counts. */
+  private halves(cluster: Cluster<S>): Cluster<S>[] {
+    const sorted = [...cluster].sort((a, b) => b.calls - a.calls);
+    const linked = componentsOf(cluster, (a, b) => this.isLinked([a], [b]));
+    const candidates = [...sorted.slice(1).map((_, at) => sorted.slice(0, at + 1)), ...linked]
+      .map((part) => partition(cluster, (each) => part.includes(each)))
+      .filter(({ length }) => length === 2);
+    const mean = (part: Cluster<S>) => part.reduce((sum, s) => sum + s.calls, 0) / part.length;
+    const merit = ([a, b]: Cluster<S>[]) =>
+      (Math.abs(mean(a!) - mean(b!)) + 0.1) * Math.sqrt(a!.length * b!.length) -
+      (this.isLinked(a!, b!) ? 0.002 * countOf(cluster) * cluster.length + 9 : 0);
+    return candidates.reduce((a, b) => (merit(b) > merit(a) ? b : a));
+  }
+
+  private choose(unsorted: readonly Cluster<S>[]): Choice & { clusters: Cluster<S>[] } {
+    const clusters = [...unsorted].sort((a, b) => byText(a[0]!, b[0]!));
+    const options = clusters.map((cluster, at) => this.rolesOf(cluster, clusters, 1e-4 * at));
+    return { clusters, ...chooseRoles(options, this.evidence) };
+  }
+
+  /** `tie` is a small cost that makes the first in text win among equals. */
+  private rolesOf(cluster: Cluster<S>, all: readonly Cluster<S>[], tie: number): Role[] {
+    const { begins, transactions } = this.evidence;
+    const count = countOf(cluster);
+    const commits = cluster.reduce((sum, { calls }) => sum + calls, 0);
+    if (count < MIN_CALLS) return [{ kind: 'autocommit', cost: 0, begins: 0, commits }];
+    const others = all.filter((each) => each !== cluster && countOf(each) >= MIN_CALLS);
+    const isParent = others.some((each) => this.has('child', cluster, each));
+    const claims = cluster.filter((claim) => all.some((c) => this.has('finishes', [claim], c)));
+    // A claim by SELECT needs a block to hold its lock; one by UPDATE is made to do without.
+    const isLocking = claims.some(({ verb }) => verb === 'select');
+    const isSeveral = cluster.length > 1 && claims.length === 0;
+    const mayBegin = begins !== null || (transactions === null && writes(cluster));
+    const isLikely = isLocking || (mayBegin && (isSeveral || isParent));
+    const explicit = isLikely ? 0 : (isSeveral || isParent ? 0.5 : 1.5) + (writes(cluster) ? 0 : 1);
+    const roles: Role[] = [
+      { kind: 'autocommit', cost: isLikely ? 2 : 0, begins: 0, commits },
+      { kind: 'explicit', cost: explicit + tie, begins: count, commits: count },
+    ];
+    if (claims.length > 0) return roles;
+    const hosts = others.filter((each) => each.length > 1);
+    const cost = Math.min(
+      ...others.map((host) => this.attachCost(cluster, host, countOf(host))),
+      this.sharing(cluster, hosts, (host) => host) === undefined ? Infinity : ATTACH.exact,
+    );
+    // A parent with children of its own is seldom a mere part of its own parent's transaction.
+    const floor = isParent ? ATTACH.child : -Infinity;
+    if (cost === Infinity) return roles;
+    return [
+      ...roles,
+      { kind: 'attached', cost: Math.max(floor, cost) + tie, begins: 0, commits: 0 },
+    ];
+  }
+
+  /** The cost of running `cluster` in the transaction of `host`, which ran `count` times. */
+  private attachCost(cluster: Cluster<S>, host: Cluster<S>, count: number): number {
+    const calls = countOf(cluster);
+    const isApart = this.has('consumes', host, cluster) || this.has('consumes', cluster, host);
+    if (isApart || calls > MAX_REPEATS * count) return Infinity;
+    const claim = host.find((each) => this.has('finishes', [each], cluster));
+    if (claim !== undefined) return claim.verb === 'select' ? ATTACH.finishes : ATTACH.child;
+    const isLinked = this.isLinked(host, cluster);
+    // Failed transactions end early, so the later statements have the lower count.
+    const isRest = calls <= count && isNear(calls, count);
+    const factor = Math.round(calls / count);
+    const isLoop = factor > 1 && host.length > 1;
+    if (this.has('child', host, cluster)) return calls > 0.85 * count ? ATTACH.lines : ATTACH.child;
+    if (isLoop && isLinked && isNear(calls, factor * count)) return ATTACH.exact;
+    if (isLoop && isSame(calls, factor * count)) return calls % count === 0 ? -0.1 : ATTACH.child;
+    if (this.has('follows', host, cluster)) return ATTACH.child + 0.1;
+    const doubt = (writes(cluster) ? 0 : 0.5) + (host.length > 1 ? 0 : 0.4);
+    return (isLinked ? ATTACH.linked : ATTACH.unrelated) + doubt - (isRest ? 0.3 : 0);
+  }
+
+  /** The two hosts that together ran as often as `cluster`, as when both have its statements. */
+  private sharing<H>(cluster: Cluster<S>, hosts: readonly H[], of: (host: H) => Cluster<S>) {
+    const calls = countOf(cluster);
+    const explains = (a: Cluster<S>, b: Cluster<S>) => {
+      const both = countOf(a) + countOf(b);
+      return both === calls || (isSame(both, calls) && this.isLinked([...a, ...b], cluster));
+    };
+    return hosts
+      .flatMap((a, at) => hosts.slice(at + 1).map((b) => [a, b]))
+      .find(([a, b]) => explains(of(a!), of(b!)));
+  }
+
+  /** Autocommit statements stay in one script only if one passes a key to another. */
+  private sequences(cluster: Cluster<S>): Group<S>[] {
+    const passes = (a: S, b: S) => /^(?:finishes|child|follows)$/.test(this.linkOf(a, b) ?? '');
+    return componentsOf(cluster, (a, b) => passes(a, b) || passes(b, a)).map((part) =>
+      groupOf(part, false),
     );
   }
 
-  private mergeEqualCounts(statements: readonly S[]): void {
-    const clusters: S[][] = [];
-    for (const statement of [...statements].sort((a, b) => b.calls - a.calls)) {
-      const last = clusters.at(-1);
-      if (last !== undefined && isNear(last[0]!.calls, statement.calls)) last.push(statement);
-      else clusters.push([statement]);
-    }
-    const writes = (cluster: readonly S[]) => cluster.some((each) => each.writes);
-    const { begins, transactions } = this.evidence;
-    const candidates = clusters
-      .filter((cluster) => cluster.length > 1 && cluster[0]!.calls >= MIN_CALLS)
-      // A cluster of multiples comes after the transaction that it belongs to.
-      .sort((a, b) => Number(writes(b)) - Number(writes(a)) || a[0]!.calls - b[0]!.calls);
-    for (const cluster of candidates) {
-      const { calls } = cluster[0]!;
-      if (this.explicit.some(({ count }) => multipleOf(calls, count) > 1)) continue;
-      const isLikely = begins === null && transactions === null && writes(cluster);
-      if (!isLikely && !this.hasBeginsFor(calls) && !this.hasTooManyCommits) continue;
-      for (const statement of cluster) this.remove(statement);
-      this.groups.push(groupOf(cluster, calls, true));
-    }
-  }
-
-  /** A statement in a loop, such as one INSERT for each line of an order. */
-  private attachMultiples(): void {
-    for (const statement of this.single) {
-      const group = this.explicit.find(({ count }) => multipleOf(statement.calls, count) > 1);
-      if (group === undefined || !this.mayAttach) continue;
-      this.remove(statement);
-      group.members.push({ statement, repeats: multipleOf(statement.calls, group.count) });
+  /** Adds each cluster to its likeliest host. `mayBegin`: a host may become a transaction block. */
+  private attach(clusters: readonly Cluster<S>[], groups: Group<S>[], mayBegin: boolean): void {
+    const left = new Set(clusters);
+    while (left.size > 0) {
+      const explicit = groups.filter(({ isExplicit }) => isExplicit);
+      const offers = [...left].flatMap((cluster) => {
+        const pair = this.sharing(cluster, explicit, leadersOf);
+        const single = (mayBegin ? groups : explicit).map((host) => {
+          const cost = this.attachCost(cluster, statementsOf(host), host.count);
+          return { cluster, hosts: [host], cost: cost + (host.isExplicit ? 0 : 0.2) };
+        });
+        return pair ? [{ cluster, hosts: pair, cost: ATTACH.exact }, ...single] : single;
+      });
+      const none = { cluster: [...left][0]!, hosts: [] as Group<S>[], cost: Infinity };
+      const { cluster, hosts, cost } = offers.reduce((a, b) => (b.cost < a.cost ? b : a), none);
+      left.delete(cluster);
+      // Only the commit counter can justify a host that nothing else points to.
+      if (hosts.length === 0 || (cost > ATTACH.child && this.evidence.transactions === null)) {
+        groups.push(...this.sequences(cluster));
+        continue;
+      }
+      const count = hosts.reduce((sum, host) => sum + host.count, 0);
+      for (const host of hosts) {
+        addTo(host, cluster, count);
+        host.isExplicit = true;
+      }
     }
   }
 
-  /** A statement that two transactions share is called as often as both together. */
-  private attachShared(): void {
-    for (const statement of this.single) {
-      const { explicit } = this;
-      const pair = explicit
-        .flatMap((a, at) => explicit.slice(at + 1).map((b) => [a, b]))
-        .find((both) => isNear(total(both), statement.calls));
-      if (pair === undefined || !this.mayAttach) continue;
-      this.remove(statement);
-      for (const group of pair) group.members.push({ statement, repeats: 1 });
-    }
-  }
-
-  /** False once the number of transactions is the server's. */
-  private get mayAttach(): boolean {
-    return this.evidence.transactions === null || total(this.groups) > this.evidence.transactions;
-  }
-
-  /** BEGINs that are left belong to single statements, or to transactions with equal counts. */
-  private spendRemainingBegins(): void {
-    for (const statement of this.single) {
-      if (!this.hasBeginsFor(statement.calls) || statement.calls < MIN_CALLS) continue;
-      if (!statement.writes && total(this.explicit) * SLACK > this.evidence.begins!) continue;
-      this.remove(statement);
-      this.groups.push(groupOf([statement], statement.calls, true));
-    }
-    for (;;) {
-      const group = this.explicit.find(
-        ({ members, count }) =>
-          members.length > 1 && this.hasBeginsFor(count) && count > 0.2 * this.evidence.begins!,
+  /** In autocommit mode, a job is finished by the script that claims it, however often it polls. */
+  private joinFinishes(groups: readonly Group<S>[]): Group<S>[] {
+    const left = new Set(groups);
+    for (const group of groups.filter(({ isExplicit }) => !isExplicit)) {
+      const host = [...left].find(
+        (each) =>
+          each !== group &&
+          !each.isExplicit &&
+          group.count <= MAX_REPEATS * each.count &&
+          this.has('finishes', statementsOf(each), statementsOf(group)),
       );
-      if (group === undefined) return;
-      const members = group.members.splice(Math.ceil(group.members.length / 2));
-      this.groups.push({ count: group.count, members, isExplicit: true });
+      if (host === undefined) continue;
+      addTo(host, statementsOf(group), host.count);
+      left.delete(group);
     }
-  }
-
-  /** While there are more transactions than the server committed, statements join the largest. */
-  private foldToCommitCount(): void {
-    while (this.hasTooManyCommits) {
-      const excess = total(this.groups) - this.evidence.transactions!;
-      const distance = ({ calls }: S) => Math.abs(calls - excess);
-      const [statement] = this.single
-        .filter(({ calls }) => calls < 2 * excess)
-        .sort((a, b) => distance(a) - distance(b));
-      const [host] = this.groups
-        .filter(({ members }) => members[0]!.statement !== statement)
-        .sort((a, b) => Number(b.isExplicit) - Number(a.isExplicit) || b.count - a.count);
-      if (statement === undefined || host === undefined) return;
-      if (statement.calls > MAX_REPEATS * host.count) return;
-      this.remove(statement);
-      host.members.push({ statement, repeats: statement.calls / host.count });
-      host.isExplicit = true;
-    }
+    return [...left];
   }
 }
 
-function groupOf<S>(statements: readonly S[], count: number, isExplicit: boolean): Group<S> {
-  return { count, members: statements.map((statement) => ({ statement, repeats: 1 })), isExplicit };
+function groupOf<S extends Counted>(cluster: Cluster<S>, isExplicit: boolean): Group<S> {
+  const members = cluster.map((statement) => ({ statement, repeats: 1 }));
+  return { count: countOf(cluster), members, isExplicit };
 }
 
-/** The whole factor by which `calls` exceeds `count`; 0 if there is none. */
-function multipleOf(calls: number, count: number): number {
-  const factor = Math.round(calls / count);
-  // The tolerance shrinks with the factor, or every large count would be a multiple.
-  const isWhole = Math.abs(calls / count - factor) <= Math.min(0.005 * factor + 2 / count, 0.04);
-  return isWhole && factor <= MAX_REPEATS ? factor : 0;
+function addTo<S extends Counted>(host: Group<S>, cluster: Cluster<S>, count: number): void {
+  for (const statement of cluster) {
+    host.members.push({ statement, repeats: repeatsOf(statement.calls, count) });
+  }
+}
+
+/** The items that pass `test` and the others, without an empty part. */
+function partition<T>(items: readonly T[], test: (item: T) => boolean): T[][] {
+  return [items.filter(test), items.filter((item) => !test(item))].filter(({ length }) => length);
+}
+
+/** The connected components, each in the order of `items`. */
+function componentsOf<T>(items: readonly T[], isJoined: (a: T, b: T) => boolean): T[][] {
+  let parts: T[][] = [];
+  for (const item of items) {
+    const joined = parts.filter((part) => part.some((each) => isJoined(each, item)));
+    const members = new Set([item, ...joined.flat()]);
+    parts = [
+      ...parts.filter((part) => !joined.includes(part)),
+      items.filter((i) => members.has(i)),
+    ];
+  }
+  return parts;
 }

@@ -5,6 +5,8 @@ import type { ImportedWorkload } from '../workload.ts';
 import type { Group } from './grouping.ts';
 import type { Statement } from './selection.ts';
 import { shareKeys } from './shared-keys.ts';
+import { keysOf } from './statement-keys.ts';
+import { inOrder } from './statement-order.ts';
 
 export interface Transaction {
   readonly name: string;
@@ -17,32 +19,28 @@ export interface Transaction {
   readonly walBytes: number | null;
 }
 
-/** The real order is unknown. One fixed order of tables keeps the guess from causing deadlocks. */
-const ORDER = ['select', 'call', 'update', 'merge', 'insert', 'delete'];
-
 export function transactionsOf(
   groups: readonly Group<Statement>[],
   schema: SchemaOutline,
   workload: ImportedWorkload,
 ): Transaction[] {
-  const tables = [...schema.tables.values()].map(({ name }) => name);
   const names = new Set<string>();
   return groups.map((group) => {
-    const members = [...group.members].sort(
-      ({ statement: a }, { statement: b }) =>
-        ORDER.indexOf(a.verb) - ORDER.indexOf(b.verb) ||
-        tables.indexOf(a.subject) - tables.indexOf(b.subject),
-    );
-    const unbound = members.flatMap(({ statement, repeats }) => linesOf(statement, repeats));
-    const bound = shareKeys(
-      unbound.map(({ statement }) => statement?.sql ?? ''),
+    const members = inOrder(
+      group.members.map((member) => ({ keys: keysOf(member.statement.sql, schema), ...member })),
       schema,
-      workload,
     );
-    const lines = unbound.map(({ text, statement }, at) => ({
-      text: statement === null ? text : `${bound.statements[at]};`,
-      statement,
-    }));
+    const steps = members.flatMap(({ statement, keys, repeats }) =>
+      chancesOf(repeats).map((chance) => {
+        return { statement, sql: statement.sql, keys, chance, isOptional: chance < 1000 };
+      }),
+    );
+    const bound = shareKeys(steps, schema, workload);
+    const lines = steps.flatMap(({ statement, chance, isOptional }, at) => {
+      const line = { text: bound.statements[at]!, statement };
+      if (!isOptional) return [line];
+      return [plain(`\\if random(1, 1000) <= ${chance}`), line, plain('\\endif')];
+    });
     const mean = (counter: 'buffers' | 'walBytes') =>
       members.some(({ statement }) => statement[counter] === null)
         ? null
@@ -59,9 +57,10 @@ export function transactionsOf(
     return {
       name,
       count: group.count,
-      lines: group.isExplicit
-        ? [...bound.variables.map(plain), plain('BEGIN;'), ...lines, plain('COMMIT;')]
-        : lines,
+      lines: [
+        ...bound.variables.map(plain),
+        ...(group.isExplicit ? [plain('BEGIN;'), ...lines, plain('COMMIT;')] : lines),
+      ],
       buffers: mean('buffers'),
       walBytes: mean('walBytes'),
     };
@@ -72,15 +71,10 @@ function plain(text: string): Transaction['lines'][number] {
   return { text, statement: null };
 }
 
-function linesOf(statement: Statement, repeats: number): Transaction['lines'] {
-  const line = { text: `${statement.sql};`, statement };
-  const thousandths = Math.max(1, Math.round(1000 * repeats));
-  const always = Array.from({ length: Math.floor(thousandths / 1000) }, () => line);
-  if (thousandths % 1000 === 0) return always;
-  return [
-    ...always,
-    plain(`\\if random(1, 1000) <= ${thousandths % 1000}`),
-    line,
-    plain('\\endif'),
-  ];
+/** The chance of each execution of a statement, in thousandths. */
+function chancesOf(repeats: number): number[] {
+  const total = Math.max(1, Math.round(1000 * repeats));
+  return Array.from({ length: Math.ceil(total / 1000) }, (_, at) =>
+    Math.min(1000, total - 1000 * at),
+  );
 }

@@ -1,106 +1,170 @@
 /**
  * Makes the statements of one transaction meet the same rows. Each `$n` is drawn on its own, but a
  * transaction that reads a row, updates it and inserts a reference to it uses one key for all
- * three, and so dirties one page. Only integer keys of one column are handled.
+ * three, and so dirties one page. The key comes from the statement that inserts, claims or first
+ * reads the row if that returns it, and from a `\set` otherwise.
  */
-
-import {
-  findNodes,
-  type Node,
-  namesOf,
-  nodeAs,
-  objectsIn,
-  parseSql,
-  type RangeVar,
-} from '../../sql/parse/parser.ts';
 import { scenarioName } from '../draft.ts';
 import type { SchemaOutline, TableOutline } from '../table-outline.ts';
 import { type ImportedWorkload, tableKey } from '../workload.ts';
+import { keyDraw } from './key-popularity.ts';
+import { type KeyUse, returnedKey, type StatementKeys } from './statement-keys.ts';
 import { replaceParameters } from './text.ts';
 
-const INTEGER = /^(?:int[248]?|\w*serial\d?)$/;
-
-/** A parameter that holds the primary key of `table`. */
-interface KeyUse {
-  readonly parameter: number;
-  readonly table: TableOutline;
-  /** Two uses in the same role, such as the two updates of a transfer, are of different rows. */
-  readonly role: string;
+/** One execution of a statement in a script. */
+export interface Step {
+  readonly sql: string;
+  readonly keys: StatementKeys;
+  /** Whether only some runs of the script reach it. */
+  readonly isOptional: boolean;
 }
 
 export interface BoundScript {
-  /** The `\set` commands that draw the shared keys. */
+  /** The `\set` commands that open the script. */
   readonly variables: readonly string[];
+  /** One for each step, ending with a semicolon, `\gset` or `\aset`. */
   readonly statements: readonly string[];
 }
 
+/** A key parameter of the step with this `index`. */
+interface Use extends KeyUse {
+  readonly index: number;
+}
+
 export function shareKeys(
-  statements: readonly string[],
+  steps: readonly Step[],
   schema: SchemaOutline,
   workload: ImportedWorkload,
 ): BoundScript {
+  const binding = new Binding(steps, schema, workload);
+  const uses = steps.flatMap(({ keys }, index) => keys.uses.map((use) => ({ index, ...use })));
+  const sourceOf = (use: Use) =>
+    steps.findLastIndex(
+      ({ keys }, at) => at < use.index && keys.table === use.table && providesKey(keys),
+    );
+  for (const index of steps.keys()) {
+    binding.passOn(
+      index,
+      uses.filter((use) => sourceOf(use) === index),
+    );
+  }
+  const drawn = uses.filter((use) => sourceOf(use) < 0);
+  for (const table of new Set(drawn.map((use) => use.table))) {
+    const ofTable = drawn.filter((use) => use.table === table);
+    // Two uses in the same role, such as the two updates of a transfer, are of different rows.
+    const role = ({ index, isOwnKey }: Use) =>
+      `${steps[index]!.keys.kind} ${steps[index]!.keys.table!.name} ${isOwnKey}`;
+    for (const [turn, same] of turnsOf(ofTable, role).entries()) binding.share(same, turn);
+  }
+  return binding.script();
+}
+
+/** Whether the statement returns the key of a row that it inserts or claims. */
+export function providesKey(keys: StatementKeys): boolean {
+  return (keys.isClaim || keys.kind === 'InsertStmt') && returnedKey(keys) !== undefined;
+}
+
+/** The first use in each role, then the second in each, and so on. */
+function turnsOf(uses: readonly Use[], roleOf: (use: Use) => string): Use[][] {
   const seen = new Map<string, number>();
-  const uses = statements.flatMap((sql, index) =>
-    keyUses(sql, schema).flatMap(({ parameter, table, role }) => {
-      const key = tableKey(table.schema, table.name);
-      const rows = workload.tables.get(key)?.rows;
-      const turn = (seen.get(`${key} ${role}`) ?? 0) + 1;
-      seen.set(`${key} ${role}`, turn);
-      const name = scenarioName(`${key}_key`).replace(/\W/g, '_').replace(/^\d/, '_$&');
-      return rows ? [{ index, parameter, rows, variable: turn > 1 ? `${name}${turn}` : name }] : [];
-    }),
-  );
-  const shared = uses.filter((use) =>
-    uses.some(({ variable, index }) => variable === use.variable && index !== use.index),
-  );
-  const variables = shared.map(({ variable, rows }) => `\\set ${variable} random(1, ${rows})`);
-  return {
-    variables: [...new Set(variables)],
-    statements: statements.map((sql, at) => {
-      const own = shared.filter(({ index }) => index === at);
-      return replaceParameters(
-        sql,
-        new Map(own.map((use) => [`$${use.parameter}`, `:${use.variable}`])),
-      );
-    }),
-  };
+  const turns: Use[][] = [];
+  for (const use of uses) {
+    const turn = seen.get(roleOf(use)) ?? 0;
+    seen.set(roleOf(use), turn + 1);
+    turns[turn] = [...(turns[turn] ?? []), use];
+  }
+  return turns;
 }
 
-/** The keys of a statement on a single table: in `column = $n`, or in the VALUES of an INSERT. */
-function keyUses(sql: string, schema: SchemaOutline): KeyUse[] {
-  const parsed = parseSql(sql);
-  const node = parsed.ok ? parsed.value[0]?.node : undefined;
-  const relations = objectsIn(node).filter((each) => 'relname' in each) as RangeVar[];
-  const [relation] = relations;
-  const table = relation && schema.tables.get(tableKey(relation.schemaname, relation.relname!));
-  if (table === undefined || relations.length > 1) return [];
-  const insert = nodeAs(node, 'InsertStmt');
-  const pairs = insert === undefined ? comparisons(node!) : insertedValues(node!);
-  return pairs.flatMap(([column, value]) => {
-    const parameter = nodeAs(value, 'ParamRef')?.number;
-    const isOwnKey = table.primaryKey.join() === column && insert === undefined;
-    const target = isOwnKey ? table : table.references.get(column);
-    const type = target?.columns.get(target.primaryKey.join()) ?? '';
-    if (parameter === undefined || !INTEGER.test(type)) return [];
-    return [
-      { parameter, table: target!, role: `${Object.keys(node!)[0]} ${table.name} ${isOwnKey}` },
-    ];
-  });
+class Binding {
+  private readonly variables = new Map<string, string>();
+  private readonly replacements: Map<string, string>[];
+  private readonly endings = new Map<number, string>();
+  private readonly steps: readonly Step[];
+  private readonly schema: SchemaOutline;
+  private readonly workload: ImportedWorkload;
+
+  constructor(steps: readonly Step[], schema: SchemaOutline, workload: ImportedWorkload) {
+    this.steps = steps;
+    this.schema = schema;
+    this.workload = workload;
+    this.replacements = steps.map(() => new Map());
+  }
+
+  script(): BoundScript {
+    return {
+      variables: [...this.variables].map(([name, value]) => `\\set ${name} ${value}`),
+      statements: this.steps.map(
+        ({ sql }, at) =>
+          replaceParameters(sql, this.replacements[at]!) + (this.endings.get(at) ?? ';'),
+      ),
+    };
+  }
+
+  /** Gives the key of the row that step `index` inserts or claims to `uses`. */
+  passOn(index: number, uses: readonly Use[]): void {
+    if (uses.length === 0) return;
+    const { keys, isOptional } = this.steps[index]!;
+    const prefix = `${keys.isClaim ? 'claimed' : 'new'}_${nameOf(keys.table!)}_`;
+    const variable = prefix + returnedKey(keys)!;
+    this.endings.set(index, ` \\${keys.addsOneRow ? 'gset' : 'aset'} ${prefix}`);
+    if (isOptional || !keys.addsOneRow) {
+      // Without a job, key 0 finds no row. A reference needs a row that exists.
+      const findsNothing = keys.isClaim && uses.every(({ isOwnKey }) => isOwnKey);
+      this.variables.set(variable, findsNothing ? '0' : (this.draw(uses) ?? '1'));
+    }
+    this.replace(uses, variable);
+  }
+
+  /** Gives one existing key to `uses`. `turn` counts the table's keys in the script from 0. */
+  share(uses: readonly Use[], turn: number): void {
+    const first = uses[0]!;
+    const later = uses.filter(({ index }) => index > first.index);
+    if (later.length === 0) return;
+    const { keys, isOptional } = this.steps[first.index]!;
+    const [name, number] = [nameOf(first.table), turn > 0 ? turn + 1 : ''];
+    const returned = keys.returned.get(first.column);
+    const draw = this.draw(uses);
+    if (returned !== undefined && !isOptional && !this.endings.has(first.index)) {
+      // The statement keeps its parameter. The drawn key stands in if it finds no row.
+      const prefix = `found_${name}${number}_`;
+      this.endings.set(first.index, ` \\aset ${prefix}`);
+      this.variables.set(prefix + returned, draw ?? '1');
+      this.replace(later, prefix + returned);
+    } else if (draw !== null) {
+      const variable = `${name}_key${number}`.replace(/^\d/, '_$&');
+      this.variables.set(variable, draw);
+      this.replace(uses, variable);
+    }
+  }
+
+  private replace(uses: readonly Use[], variable: string): void {
+    for (const { index, parameter } of uses) {
+      this.replacements[index]!.set(`$${parameter}`, `:${variable}`);
+    }
+  }
+
+  /** An expression that draws the key of `uses`; null if the size of its table is unknown. */
+  private draw(uses: readonly Use[]): string | null {
+    const { table } = uses[0]!;
+    const figures = ({ schema, name }: TableOutline) =>
+      this.workload.tables.get(tableKey(schema, name));
+    const rows = figures(table)?.rows;
+    if (!rows) return null;
+    // A reference that the script uses says most about its keys; else that of the first table.
+    const used = uses.flatMap(({ index, column, isOwnKey }) =>
+      isOwnKey ? [] : [{ from: this.steps[index]!.keys.table!, column }],
+    );
+    const all = [...this.schema.tables.values()].flatMap((from) =>
+      [...from.references].flatMap(([column, to]) => (to === table ? [{ from, column }] : [])),
+    );
+    const known = (used.length > 0 ? used : all)
+      .map(({ from, column }) => figures(from)?.columns.get(column)?.frequencies ?? [])
+      .find(({ length }) => length > 0);
+    return keyDraw(rows, known ?? []);
+  }
 }
 
-type ColumnValue = readonly [column: string, value: Node | undefined];
-
-function comparisons(node: Node): ColumnValue[] {
-  return findNodes(node, 'A_Expr').flatMap(({ kind, name, lexpr, rexpr }) => {
-    const column = namesOf(nodeAs(lexpr, 'ColumnRef')?.fields).at(-1);
-    const isEquality = kind === 'AEXPR_OP' && namesOf(name).join() === '=';
-    return isEquality && column !== undefined ? [[column, rexpr] as const] : [];
-  });
-}
-
-function insertedValues(node: Node): ColumnValue[] {
-  const { cols, selectStmt } = nodeAs(node, 'InsertStmt')!;
-  const rows = nodeAs(selectStmt, 'SelectStmt')?.valuesLists ?? [];
-  const values = rows.length === 1 ? (nodeAs(rows[0], 'List')?.items ?? []) : [];
-  return findNodes(cols, 'ResTarget').map(({ name }, at) => [name!, values[at]]);
+function nameOf({ schema, name }: TableOutline): string {
+  return scenarioName(tableKey(schema, name)).replace(/\W/g, '_');
 }

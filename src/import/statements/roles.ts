@@ -1,0 +1,107 @@
+/**
+ * Chooses how each cluster of statements runs, so that the BEGINs and commits add up to the
+ * server's. Costs are rough negative log-likelihoods. They are flat wherever counts differ only by
+ * noise, so that structure and text decide between equal weights.
+ */
+import { inProgress } from './call-counts.ts';
+
+export interface Evidence {
+  /** The calls of BEGIN; null if the source shows none. */
+  readonly begins: number | null;
+  /** An upper bound on the number of transactions; null if unknown. */
+  readonly transactions: number | null;
+}
+
+/** One way for a cluster to run, with the BEGINs and commits that it would account for. */
+export interface Role {
+  /** `attached`: inside the transaction of another cluster. */
+  readonly kind: 'autocommit' | 'explicit' | 'attached';
+  readonly cost: number;
+  readonly begins: number;
+  readonly commits: number;
+}
+
+export interface Choice {
+  /** One for each cluster. */
+  readonly roles: readonly Role[];
+  readonly cost: number;
+  /** The part of `cost` that is due to missing the server's counts. */
+  readonly mismatch: number;
+}
+
+/** The server's commit counter lags and includes its own transactions. */
+const SLACK = 0.02;
+/** The cost of missing the calls of BEGIN by more than the transactions in progress. */
+const INEXACT = 7;
+
+export function matchesBegins(begins: number, evidence: Evidence): boolean {
+  return evidence.begins !== null && Math.abs(begins - evidence.begins) <= 3 * inProgress(begins);
+}
+
+/** The share of `a` by which it exceeds `b`, less the slack. */
+function beyond(a: number, b: number): number {
+  return Math.max(0, 1 - b / Math.max(a, 1) - SLACK);
+}
+
+function mismatch(begins: number, commits: number, evidence: Evidence): number {
+  let cost = 0;
+  if (evidence.begins !== null && !matchesBegins(begins, evidence)) {
+    // A prepared BEGIN is undercounted, so too many of them cost less than too few.
+    cost += INEXACT + 100 * beyond(evidence.begins, begins) + 20 * beyond(begins, evidence.begins);
+  }
+  if (evidence.transactions !== null) {
+    cost += 300 * beyond(commits, evidence.transactions);
+    cost += Math.min(4, 40 * beyond(evidence.transactions, commits));
+  }
+  return cost;
+}
+
+/** Picks one of each cluster's `options`, by local search from several starts. */
+export function chooseRoles(options: readonly (readonly Role[])[], evidence: Evidence): Choice {
+  const cheapest = options.map((roles) => roles.reduce((a, b) => (b.cost < a.cost ? b : a)));
+  const all = (kind: Role['kind']) =>
+    options.map((roles) => roles.find((role) => role.kind === kind) ?? roles[0]!);
+  return [cheapest, all('explicit'), all('autocommit')]
+    .map((start) => descend(start, options, evidence))
+    .reduce((a, b) => (b.cost < a.cost ? b : a));
+}
+
+/** Makes the best change of one or two roles until none lowers the cost. */
+function descend(roles: Role[], options: readonly (readonly Role[])[], evidence: Evidence): Choice {
+  for (;;) {
+    const sum = (field: 'cost' | 'begins' | 'commits') =>
+      roles.reduce((total, role) => total + role[field], 0);
+    const [cost, begins, commits] = [sum('cost'), sum('begins'), sum('commits')];
+    const moves = options.flatMap((each, at) =>
+      each.flatMap((role) => (role === roles[at] ? [] : [moveOf(at, roles[at]!, role)])),
+    );
+    const current = cost + mismatch(begins, commits, evidence);
+    let best = { cost: current - 1e-9, moves: [] as Move[] };
+    const seconds = [NO_MOVE, ...moves];
+    for (const a of moves) {
+      for (const b of seconds) {
+        if (b.at >= a.at) break;
+        const prior = cost + a.cost + b.cost;
+        if (prior >= best.cost) continue;
+        const total =
+          prior + mismatch(begins + a.begins + b.begins, commits + a.commits + b.commits, evidence);
+        if (total < best.cost) best = { cost: total, moves: [a, b] };
+      }
+    }
+    if (best.moves.length === 0) return { roles, cost: current, mismatch: current - cost };
+    for (const { at, role } of best.moves) if (role !== null) roles[at] = role;
+  }
+}
+
+/** A new role for the cluster with index `at`, and the differences that it makes. */
+interface Move extends Omit<Role, 'kind'> {
+  readonly at: number;
+  readonly role: Role | null;
+}
+
+const NO_MOVE: Move = { at: -1, role: null, cost: 0, begins: 0, commits: 0 };
+
+function moveOf(at: number, from: Role, role: Role): Move {
+  const [cost, begins] = [role.cost - from.cost, role.begins - from.begins];
+  return { at, role, cost, begins, commits: role.commits - from.commits };
+}

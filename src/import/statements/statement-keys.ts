@@ -1,0 +1,171 @@
+/**
+ * The primary keys that a statement takes and returns, and the links between statements that follow
+ * from them. Only keys of one column are handled. Await `loadParser()` first.
+ */
+import {
+  findNodes,
+  kindOf,
+  type Node,
+  namesOf,
+  nodeAs,
+  objectsIn,
+  parseSql,
+  type RangeVar,
+} from '../../sql/parse/parser.ts';
+import type { SchemaOutline, TableOutline } from '../table-outline.ts';
+import { tableKey } from '../workload.ts';
+
+/** A parameter that holds the primary key of `table`. */
+export interface KeyUse {
+  readonly parameter: number;
+  readonly table: TableOutline;
+  /** The column of the statement's own table that the parameter meets. */
+  readonly column: string;
+  /** False for a foreign key. */
+  readonly isOwnKey: boolean;
+}
+
+export interface StatementKeys {
+  /** The parser's name, such as `InsertStmt`. */
+  readonly kind: string;
+  /** The table that is changed, or the only one that is read; null if there is none. */
+  readonly table: TableOutline | null;
+  readonly uses: readonly KeyUse[];
+  /** The name in the result of each column of `table` that `\gset` can store. */
+  readonly returned: ReadonlyMap<string, string>;
+  /** Whether it takes rows of `table` with SKIP LOCKED. */
+  readonly isClaim: boolean;
+  /** Whether it is an INSERT that always adds exactly one row. */
+  readonly addsOneRow: boolean;
+}
+
+/**
+ * How a statement depends on an earlier one.
+ * - `finishes`: it updates or deletes the job that the earlier one claims.
+ * - `consumes`: it claims or finishes the job that the earlier one inserts, so it runs elsewhere.
+ * - `child`: it inserts a reference to the row whose key the earlier INSERT returns.
+ * - `follows`: it takes a key of the table that the earlier one inserts into in any other way.
+ * - `same key`: both take a key of one table, and it changes rows.
+ */
+export type Link = 'finishes' | 'consumes' | 'child' | 'follows' | 'same key';
+
+/** Returns a function that gives the link between two of `statements`, or null if there is none. */
+export function linksAmong<S extends { readonly sql: string }>(
+  statements: readonly S[],
+  schema: SchemaOutline,
+): (earlier: S, later: S) => Link | null {
+  const keys = new Map(statements.map((each) => [each, keysOf(each.sql, schema)]));
+  const queues = new Set([...keys.values()].flatMap((each) => (each.isClaim ? [each.table] : [])));
+  const linkOf = (a: StatementKeys, b: StatementKeys): Link | null => {
+    if (a === b || a.table === null) return null;
+    const changesRow = a.table === b.table && changesByKey(b);
+    if (a.isClaim && changesRow) return 'finishes';
+    if (a.kind === 'InsertStmt') {
+      if (a.table === b.table && queues.has(a.table) && (b.isClaim || changesRow))
+        return 'consumes';
+      const isChild = b.kind === 'InsertStmt' && b.table !== a.table && takesKeyOf(b, a.table);
+      if (isChild) return returnedKey(a) === undefined ? 'follows' : 'child';
+      if (changesRow) return 'follows';
+    }
+    const isShared = a.uses.some(({ table }) => takesKeyOf(b, table));
+    return isShared && b.kind !== 'SelectStmt' ? 'same key' : null;
+  };
+  const from = (a: StatementKeys) => new Map([...keys].map(([later, b]) => [later, linkOf(a, b)]));
+  const links = new Map([...keys].map(([earlier, a]) => [earlier, from(a)]));
+  return (earlier, later) => links.get(earlier)!.get(later) ?? null;
+}
+
+export function takesKeyOf({ uses }: StatementKeys, table: TableOutline | null): boolean {
+  return uses.some((use) => use.table === table);
+}
+
+/** The name of the primary key in the statement's result; undefined if it is not returned. */
+export function returnedKey({ table, returned }: StatementKeys): string | undefined {
+  return returned.get(table?.primaryKey.join() ?? '');
+}
+
+function changesByKey({ kind, uses, isClaim }: StatementKeys): boolean {
+  return kind !== 'SelectStmt' && !isClaim && uses.some(({ isOwnKey }) => isOwnKey);
+}
+
+/** By schema and text: an import groups its statements again whenever the check rejects one. */
+const known = new WeakMap<SchemaOutline, Map<string, StatementKeys>>();
+
+export function keysOf(sql: string, schema: SchemaOutline): StatementKeys {
+  const ofSchema = known.get(schema) ?? new Map<string, StatementKeys>();
+  if (!ofSchema.has(sql)) known.set(schema, ofSchema.set(sql, readKeys(sql, schema)));
+  return ofSchema.get(sql)!;
+}
+
+function readKeys(sql: string, schema: SchemaOutline): StatementKeys {
+  const parsed = parseSql(sql);
+  const node = parsed.ok ? parsed.value[0]?.node : undefined;
+  const kind = node === undefined ? '' : kindOf(node);
+  const locked = new Set<unknown>(findNodes(findNodes(node, 'LockingClause'), 'RangeVar'));
+  const tableOf = ({ schemaname, relname }: RangeVar) =>
+    schema.tables.get(tableKey(schemaname, relname!));
+  const relations = objectsIn(node).filter((each) => 'relname' in each && !locked.has(each));
+  const tables = new Set((relations as RangeVar[]).flatMap((each) => tableOf(each) ?? []));
+  const insert = nodeAs(node, 'InsertStmt');
+  const change = insert ?? nodeAs(node, 'UpdateStmt') ?? nodeAs(node, 'DeleteStmt');
+  const table = change ? tableOf(change.relation!) : tables.size === 1 ? [...tables][0] : undefined;
+  if (node === undefined || table === undefined) {
+    return { kind, table: null, uses: [], returned: new Map(), isClaim: false, addsOneRow: false };
+  }
+  const rows = nodeAs(insert?.selectStmt, 'SelectStmt')?.valuesLists ?? [];
+  const columns = findNodes(insert?.cols, 'ResTarget').map(({ name }) => name!);
+  const inserted = rows.flatMap((row) =>
+    (nodeAs(row, 'List')?.items ?? []).map(
+      (value, at): ColumnValue => [columns[at] ?? [...table.columns.keys()][at] ?? '', value],
+    ),
+  );
+  // With several relations, an unqualified column could belong to any of them.
+  const compared = insert === undefined && relations.length === 1 ? comparisons(node) : [];
+  const uses = [...inserted, ...compared].flatMap(([column, value]) => {
+    const parameter = nodeAs(nodeAs(value, 'TypeCast')?.arg ?? value, 'ParamRef')?.number;
+    const isOwnKey = table.primaryKey.join() === column && insert === undefined;
+    const target = isOwnKey ? table : table.references.get(column);
+    if (parameter === undefined || target?.primaryKey.length !== 1) return [];
+    return [{ parameter, table: target, column, isOwnKey }];
+  });
+  const skips = findNodes(node, 'LockingClause').some((each) => each.waitPolicy === 'LockWaitSkip');
+  return {
+    kind,
+    table,
+    uses,
+    returned: returnedColumns(node, table),
+    isClaim: skips && insert === undefined && !uses.some(({ isOwnKey }) => isOwnKey),
+    addsOneRow: rows.length === 1 && insert?.onConflictClause === undefined,
+  };
+}
+
+type ColumnValue = readonly [column: string, value: Node | undefined];
+
+function comparisons(node: Node): ColumnValue[] {
+  return findNodes(node, 'A_Expr').flatMap(({ kind, name, lexpr, rexpr }) => {
+    const column = namesOf(nodeAs(lexpr, 'ColumnRef')?.fields).at(-1);
+    const isEquality = kind === 'AEXPR_OP' && namesOf(name).join() === '=';
+    return isEquality && column !== undefined ? [[column, rexpr] as const] : [];
+  });
+}
+
+/** Empty if any column of the result has no name, because `\gset` stores all of them. */
+function returnedColumns(node: Node, table: TableOutline): Map<string, string> {
+  const body = Object.values(node)[0] as Record<string, unknown>;
+  const clause = body['returningClause'] as { exprs?: Node[] } | undefined;
+  const list = 'SelectStmt' in node ? body['targetList'] : (clause?.exprs ?? body['returningList']);
+  const returned = new Map<string, string>();
+  for (const item of (list ?? []) as Node[]) {
+    const { name, val } = nodeAs(item, 'ResTarget')!;
+    const fields = nodeAs(val, 'ColumnRef')?.fields;
+    if (fields === undefined) {
+      if (name === undefined && nodeAs(val, 'FuncCall') === undefined) return new Map();
+      continue;
+    }
+    const isStar = 'A_Star' in fields.at(-1)!;
+    for (const column of isStar ? table.columns.keys() : namesOf(fields).slice(-1)) {
+      if (/^\w+$/.test(name ?? column)) returned.set(column, name ?? column);
+    }
+  }
+  return returned;
+}

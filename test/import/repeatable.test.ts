@@ -1,0 +1,135 @@
+/** Draws applications, and their counters twice, and compares the scripts of the two imports. */
+import { beforeAll, expect, test } from 'vitest';
+import { groupStatements } from '../../src/import/statements/grouping.ts';
+import { transactionsOf } from '../../src/import/statements/scripts.ts';
+import { linksAmong } from '../../src/import/statements/statement-keys.ts';
+import { prepareStatement } from '../../src/import/statements/text.ts';
+import { outlineOf } from '../../src/import/table-outline.ts';
+import { loadParser } from '../../src/sql/parse/parser.ts';
+
+beforeAll(loadParser);
+
+/** A linear congruential generator with a scrambled seed. */
+function generator(seed) {
+  let state = Math.imul(seed ^ (seed << 13), 0x9e3779b1);
+  const next = () => {
+    state = (Math.imul(state, 1664525) + 1013904223) | 0;
+    return (state >>> 0) / 2 ** 32;
+  };
+  const normal = () => Array.from({ length: 12 }, next).reduce((a, b) => a + b) - 6;
+  return { next, normal, pick: (items) => items[Math.floor(next() * items.length)] };
+}
+
+/** A part is statements that run `mean` times in a transaction, with that `variance`. */
+const part = (mean, variance, ...texts) => ({ mean, variance, texts });
+const once = (...texts) => part(1, 0, ...texts);
+const read = (table) => `SELECT v FROM ${table} WHERE id = $1`;
+const update = (table) => `UPDATE ${table} SET v = $1 WHERE id = $2`;
+const add = (table) => `INSERT INTO ${table} (v) VALUES ($1) RETURNING id`;
+const child = (n) => `INSERT INTO c${n} (a, b) VALUES ($1, $2)`;
+const next = (n) => `SELECT id FROM a${n} ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED`;
+
+/** Each kind of transaction has its own tables `a`, `b` and their child `c`. */
+const KINDS = [
+  (n) => [false, once(read(`a${n}`))],
+  (n) => [false, once(`SELECT id, v FROM a${Math.max(0, n - 1)} WHERE id = $1 LIMIT ${n + 1}`)],
+  (n) => [false, once(update(`a${n}`))],
+  (n) => [true, once(update(`a${n}`))],
+  (n) => [true, once(read(`a${n}`), update(`a${n}`))],
+  (n) => [true, once(read(`a${n}`), update(`b${n}`), child(n))],
+  (n) => [true, once(add(`a${n}`), update(`a${n}`)), part(3, 2, child(n), update(`b${n}`))],
+  (n) => [true, once(add(`a${n}`)), part(2.5, 1.25, child(n))],
+  (n) => [true, once(read(`a${n}`), update(`a${n}`)), part(2, 0, child(n))],
+  (n) => [true, once(read(`a${n}`), update(`a${n}`)), part(0.3, 0.21, child(n))],
+  (n) => [true, once(next(n)), part(0.8, 0.16, update(`a${n}`))],
+  (n) => [
+    false,
+    once(`UPDATE a${n} SET v = $1 WHERE id = (${next(n)}) RETURNING id`, update(`a${n}`)),
+  ],
+];
+
+const tablesOf = (n) => [
+  `CREATE TABLE a${n} (id int PRIMARY KEY, v int);`,
+  `CREATE TABLE b${n} (id uuid PRIMARY KEY, v int);`,
+  `CREATE TABLE c${n} (a int REFERENCES a${n}, b uuid REFERENCES b${n});`,
+];
+
+function application(random) {
+  return Array.from({ length: random.pick([3, 5, 8]) }, (_, n) => {
+    const [isExplicit, ...parts] = random.pick(KINDS)(n);
+    const failures = isExplicit ? random.pick([0, 0, 0, 0.001]) : 0;
+    return { isExplicit, parts, failures, weight: random.pick([1, 1, 1, 2, 2, 3, 5, 10]) };
+  });
+}
+
+/** The counters of one period, in which up to three transactions of each kind are in progress. */
+function counters(app, random) {
+  const period = random.pick([1000, 5000, 30_000, 400_000]);
+  const calls = [];
+  let [begins, commits] = [0, 0];
+  for (const { isExplicit, parts, failures, weight } of app) {
+    const count = Math.round(weight * period + random.normal() * Math.sqrt(weight * period));
+    let reached = count;
+    const stops = [0, 1, 2].map(() => random.pick([0, 1, 2, 3, 9, 9]));
+    let position = 0;
+    for (const { mean, variance, texts } of parts) {
+      const noise = random.normal() * Math.sqrt(variance * count);
+      for (const sql of texts) {
+        reached -= stops.filter((stop) => stop === position).length;
+        if (position++ === 1) reached -= Math.round(failures * count);
+        calls.push([sql, Math.round(mean * reached + noise)]);
+        if (!isExplicit) commits += calls.at(-1)[1];
+      }
+    }
+    if (isExplicit) [begins, commits] = [begins + count, commits + count];
+  }
+  // Statements arrive by execution time, which is noisy too.
+  const shuffled = calls.map((each) => [random.next(), each]).sort(([a], [b]) => a - b);
+  const transactions = Math.round(commits * (0.995 + 0.015 * random.next()));
+  return { calls: shuffled.map(([, each]) => each), begins: begins || null, transactions };
+}
+
+const signature = (groups) =>
+  groups
+    .map(([isExplicit, texts]) => `${isExplicit} ${texts.sort()}`)
+    .sort()
+    .join('\n');
+
+test.each([
+  ['BEGIN and commit counts', true, true, 0.8, 0.8],
+  ['BEGIN counts', true, false, 0.8, 0.5],
+  ['commit counts', false, true, 0.8, 0.4],
+  ['neither', false, false, 0.8, 0.2],
+])('two imports agree, given %s', (_, hasBegins, hasCommits, agreement, truth) => {
+  const ddl = [0, 1, 2, 3, 4, 5, 6, 7].flatMap(tablesOf);
+  const schema = outlineOf(ddl.map((sql) => ({ source: '', sql })));
+  const prepared = new Map();
+  const imported = ({ calls, begins, transactions }) => {
+    const statements = calls.map(([sql, count]) => {
+      if (!prepared.has(sql)) prepared.set(sql, prepareStatement(sql, 1, schema));
+      return { ...prepared.get(sql), calls: count, buffers: null, walBytes: null };
+    });
+    const evidence = {
+      begins: hasBegins ? begins : null,
+      transactions: hasCommits ? transactions : null,
+    };
+    const groups = groupStatements(statements, evidence, linksAmong(statements, schema));
+    const scripts = transactionsOf(groups, schema, { tables: new Map() }).map((each) => [
+      each.name,
+      each.lines.map(({ text }) => text.replace(/<= \d+$/, '')),
+    ]);
+    const texts = groups.map((g) => [g.isExplicit, g.members.map((m) => m.statement.sql)]);
+    return { scripts: JSON.stringify(scripts), grouping: signature(texts) };
+  };
+  const runs = 100;
+  let [agreed, correct] = [0, 0];
+  for (let seed = 1; seed <= runs; seed++) {
+    const app = application(generator(seed));
+    const [a, b] = [1000, 2000].map((offset) => imported(counters(app, generator(seed + offset))));
+    const real = signature(app.map((t) => [t.isExplicit, t.parts.flatMap(({ texts }) => texts)]));
+    agreed += Number(a.scripts === b.scripts);
+    correct += (Number(a.grouping === real) + Number(b.grouping === real)) / 2;
+  }
+  expect(agreed / runs).toBeGreaterThanOrEqual(agreement);
+  expect(correct / runs).toBeGreaterThanOrEqual(truth);
+});

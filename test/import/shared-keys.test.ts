@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { keyDraw } from '../../src/import/statements/key-popularity.ts';
+import { importTexts } from './harness.ts';
+
+// The child comes first, as in a dump.
+const SCHEMA = `CREATE TABLE lines (cart int, item int);
+CREATE TABLE carts (id serial PRIMARY KEY, total int);
+CREATE TABLE tasks (id serial PRIMARY KEY, cart int REFERENCES carts);
+ALTER TABLE lines ADD FOREIGN KEY (cart) REFERENCES carts;`;
+
+test('a checkout passes its key on, and stays apart from the worker that keeps up with it', async () => {
+  const calls = {
+    BEGIN: 5000,
+    'UPDATE carts SET total = $1 WHERE id = $2': 4999,
+    'INSERT INTO lines VALUES ($1, $2)': 7500,
+    'INSERT INTO tasks (cart) VALUES ($1) RETURNING id': 5000,
+    'INSERT INTO carts (total) VALUES ($1) RETURNING id': 5000,
+    'DELETE FROM tasks WHERE id = $1': 4999,
+    'UPDATE tasks SET cart = cart WHERE id IN (SELECT id FROM tasks FOR UPDATE SKIP LOCKED) RETURNING id': 9100,
+  };
+  const counters = Object.entries(calls).map(([query, count]) => ({ query, calls: count }));
+  const { scenario } = await importTexts({ 's.sql': SCHEMA, 'top.json': JSON.stringify(counters) });
+  const { insert_carts, update_tasks, ...others } = parse(scenario).workload.transactions;
+  const lines = (script) => script.split('\n').filter((line) => line && !line.startsWith('--'));
+  expect(others).toEqual({});
+  expect(lines(insert_carts)).toEqual([
+    'BEGIN;',
+    'INSERT INTO carts (total) VALUES ($1) RETURNING id \\gset new_carts_',
+    'INSERT INTO lines VALUES (:new_carts_id, $1);',
+    '\\if random(1, 1000) <= 500',
+    'INSERT INTO lines VALUES (:new_carts_id, $1);',
+    '\\endif',
+    'INSERT INTO tasks (cart) VALUES (:new_carts_id) RETURNING id;',
+    'UPDATE carts SET total = $1 WHERE id = :new_carts_id;',
+    'COMMIT;',
+  ]);
+  expect(lines(update_tasks)).toEqual([
+    '\\set claimed_tasks_id 0',
+    expect.stringMatching(/^UPDATE tasks .* \\aset claimed_tasks_$/),
+    '\\if random(1, 1000) <= 549',
+    'DELETE FROM tasks WHERE id = :claimed_tasks_id;',
+    '\\endif',
+  ]);
+});
+
+const ROWS = 20_000;
+const sum = (values) => values.reduce((a, b) => a + b);
+const shares = (weight) => {
+  const weights = Array.from({ length: ROWS }, (_, at) => weight(at + 1));
+  const total = sum(weights);
+  return weights.map((each) => each / total);
+};
+/** The weight of key `k`, from pgbench's manual. */
+const WEIGHTS = {
+  random: () => 1,
+  random_zipfian: (k, s) => k ** -s,
+  random_exponential: (k, p) => Math.exp((-p * k) / ROWS),
+};
+
+test.each([0, 0.6, 0.9, 1.1, 2])('keys with a power law of %d collide as often', (power) => {
+  const real = shares((k) => k ** -power);
+  const [, name, parameter] = /^(\w+)\(1, 20000(?:, (.*))?\)$/.exec(
+    keyDraw(ROWS, real.slice(0, 100)),
+  );
+  const collisions = (values) => sum(values.map((each) => each * each));
+  const ratio = collisions(shares((k) => WEIGHTS[name](k, Number(parameter)))) / collisions(real);
+  expect(Math.abs(ratio - 1)).toBeLessThan(0.25);
+});
