@@ -8,8 +8,9 @@ const SCHEMA = `CREATE TABLE lines (cart int, item int);
 CREATE TABLE carts (id serial PRIMARY KEY, total int);
 CREATE TABLE tasks (id serial PRIMARY KEY, cart int REFERENCES carts);
 ALTER TABLE lines ADD FOREIGN KEY (cart) REFERENCES carts;`;
+const NEXT = 'SELECT id FROM tasks FOR UPDATE SKIP LOCKED';
 
-test('a checkout passes its key on, and stays apart from the worker that keeps up with it', async () => {
+test('a checkout passes its key on, and stays apart from its worker', async () => {
   const calls = {
     BEGIN: 5000,
     'UPDATE carts SET total = $1 WHERE id = $2': 4999,
@@ -17,7 +18,7 @@ test('a checkout passes its key on, and stays apart from the worker that keeps u
     'INSERT INTO tasks (cart) VALUES ($1) RETURNING id': 5000,
     'INSERT INTO carts (total) VALUES ($1) RETURNING id': 5000,
     'DELETE FROM tasks WHERE id = $1': 4999,
-    'UPDATE tasks SET cart = cart WHERE id IN (SELECT id FROM tasks FOR UPDATE SKIP LOCKED) RETURNING id': 9100,
+    [`UPDATE tasks SET cart = cart WHERE id IN (${NEXT}) RETURNING id`]: 9100,
   };
   const counters = Object.entries(calls).map(([query, count]) => ({ query, calls: count }));
   const { scenario } = await importTexts({ 's.sql': SCHEMA, 'top.json': JSON.stringify(counters) });

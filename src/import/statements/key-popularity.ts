@@ -22,7 +22,8 @@ export function keyDraw(rows: number, frequencies: readonly number[]): string {
     return `random_zipfian(1, ${rows}, ${s})`;
   }
   const exponential = (p: number) => Math.tanh(p / (2 * rows)) / Math.tanh(p / 2);
-  return `random_exponential(1, ${rows}, ${significant(solve(exponential, collisions, 1, rows), 2)})`;
+  const p = significant(solve(exponential, collisions, 1, rows), 2);
+  return `random_exponential(1, ${rows}, ${p})`;
 }
 
 /** The sum of k^-s for k from 1 to `n`; terms after the hundredth are integrated. */

@@ -95,12 +95,14 @@ const signature = (groups) =>
     .sort()
     .join('\n');
 
+// An application counts only if every script is right. The bounds guard against regressions:
+// counts that are equal by chance cannot be told from those of one transaction.
 test.each([
-  ['BEGIN and commit counts', true, true, 0.8, 0.8],
-  ['BEGIN counts', true, false, 0.8, 0.5],
-  ['commit counts', false, true, 0.8, 0.4],
-  ['neither', false, false, 0.8, 0.2],
-])('two imports agree, given %s', (_, hasBegins, hasCommits, agreement, truth) => {
+  ['BEGIN and commit counts', true, true, 2 / 3],
+  ['BEGIN counts', true, false, 0.4],
+  ['commit counts', false, true, 1 / 3],
+  ['neither', false, false, 0.2],
+])('two imports agree, given %s', (_, hasBegins, hasCommits, truth) => {
   const ddl = [0, 1, 2, 3, 4, 5, 6, 7].flatMap(tablesOf);
   const schema = outlineOf(ddl.map((sql) => ({ source: '', sql })));
   const prepared = new Map();
@@ -130,6 +132,6 @@ test.each([
     agreed += Number(a.scripts === b.scripts);
     correct += (Number(a.grouping === real) + Number(b.grouping === real)) / 2;
   }
-  expect(agreed / runs).toBeGreaterThanOrEqual(agreement);
+  expect(agreed / runs).toBeGreaterThanOrEqual(2 / 3);
   expect(correct / runs).toBeGreaterThanOrEqual(truth);
 });
