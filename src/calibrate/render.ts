@@ -65,8 +65,8 @@ function warnings({ server, parallelism, checks }: Calibration): string[] {
   }
   if (checkError(checks) > LARGEST_CHECK_ERROR) {
     found.push(
-      `a check is off by more than ${formatPercent(LARGEST_CHECK_ERROR)}; if the server or this host was ` +
-        'busy, calibrate again',
+      `a check is off by more than ${formatPercent(LARGEST_CHECK_ERROR)}; if the server or ` +
+        'this host was busy, calibrate again',
     );
   }
   return found.map((text) => `warning: ${text}`);

@@ -5,6 +5,7 @@ import { planningServer } from '../helpers/planning-server.ts';
 const server = planningServer();
 
 const TABLES = ['a', 'b', 'c', 'd'];
+const createTable = (name) => `CREATE TABLE ${name} (id int PRIMARY KEY, next int);`;
 const chain = (tables) => {
   const joins = TABLES.slice(1, tables).map(
     (name, i) => `JOIN ${name} ON ${name}.id = ${TABLES[i]}.next`,
@@ -26,7 +27,7 @@ async function medians(protocol, costs = {}) {
     hardware: { db: { profile: { costs, processor: { cache_refill: 0, context_switch: '0us' } } } },
     servers: { main: { hardware: 'db' } },
     workload: {
-      schema: `${TABLES.map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, next int);`).join('')}
+      schema: `${TABLES.map(createTable).join('')}
         CREATE TABLE wide (id int PRIMARY KEY, x int UNIQUE, y int UNIQUE);`,
       statistics: Object.fromEntries([...TABLES, 'wide'].map((name) => [name, { rows: 5000 }])),
       transactions,

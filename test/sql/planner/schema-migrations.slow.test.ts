@@ -13,7 +13,8 @@ CREATE INDEX by_owner ON public.tickets (owner); -- the end`;
 const scenario = (migrations) => `servers: { main: {} }
 workload:
   schema: { file: dump.sql }
-  statistics: { tickets: { rows: 50k, columns: { owner: { distinct: 9k }, queue: { distinct: 9k } } } }
+  statistics:
+    tickets: { rows: 50k, columns: { owner: { distinct: 9k }, queue: { distinct: 9k } } }
   transactions:
     owned: SELECT id FROM tickets WHERE owner = $1;
     queued: SELECT id FROM tickets WHERE queue = $1;
@@ -58,11 +59,11 @@ test('errors point into the migration', async () => {
     scenario(`  migrations:${list.map((sql) => `\n    - ${sql}`).join('')}`),
   );
   expect(problems.map(formatProblem)).toEqual([
-    expect.stringMatching(/^it.yaml:12:14: workload.migrations.2: .*syntax error/),
+    expect.stringMatching(/^it.yaml:13:14: workload.migrations.2: .*syntax error/),
   ]);
   const wrong = await load(scenario(`  migrations:\n    - ${list[0]}\n    - ${list[1]}`));
   expect(wrong.problems.map(formatProblem)).toEqual([
-    expect.stringMatching(/^it.yaml:11:7: workload.migrations.1: .*"by_ownr" does not exist/),
+    expect.stringMatching(/^it.yaml:12:7: workload.migrations.1: .*"by_ownr" does not exist/),
   ]);
 });
 
