@@ -9,6 +9,7 @@
  */
 export type { ErrorRange } from './measure/error-ranges.ts';
 export type { Estimation, EstimationWindow, Origin } from './measure/estimation.ts';
+export type { Match } from './measure/match.ts';
 export type {
   BillItem,
   ClaimResult,

@@ -1,7 +1,8 @@
 /** Finds the guesses of `pgherd import` that a search's answer depends on, by their marks. */
 import { isPair, isScalar, type Node, parseDocument, visit } from 'yaml';
 import { MARKS } from '../import/notes.ts';
-import { type Warning, warnIf } from '../measure/warnings.ts';
+import type { Matched } from '../measure/match.ts';
+import { type Warned, type Warning, warnIf, withFirstWarnings } from '../measure/warnings.ts';
 import { listed } from '../scenario/problem.ts';
 
 /** Warnings about the values that are still marked, by what they describe. */
@@ -12,6 +13,25 @@ export interface ImportGuesses {
 }
 
 const MOST_NAMES = 5;
+
+/** The first words of an imported file, in every version. */
+const IMPORT_HEADER = /^# Written by `pgherd import`/m;
+
+const NEVER_COMPARED =
+  'this imported scenario has no measurements and was never compared with its server, so its ' +
+  'figures may be far off; import it again from a server with pg_stat_statements';
+
+/** Adds a warning to a result if its scenario, `text`, is an import without measurements. */
+export function withImportWarning<Result extends Readonly<Warned & Matched>>(
+  text: string,
+  result: Result,
+): Result {
+  if (result.match !== undefined || !IMPORT_HEADER.test(text)) return result;
+  return {
+    ...result,
+    ...withFirstWarnings([{ code: 'unverified', text: NEVER_COMPARED }], result),
+  };
+}
 
 /** `set` holds the `--set` options; a value that one of them replaces is no longer a guess. */
 export function importGuesses(text: string, set: readonly string[] = []): ImportGuesses {

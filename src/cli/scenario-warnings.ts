@@ -1,17 +1,24 @@
 /** Formats the warnings that loading a scenario gave, for standard error. */
 import { shortNames } from '../report/terminal/tables.ts';
-import { formatProblem, listed, problemText } from '../scenario/problem.ts';
+import { formatProblem, listed, problemText, type ScenarioWarning } from '../scenario/problem.ts';
 import type { LoadedScenario, PlannedRun } from '../workers/model.ts';
 
-/** Returns the base's warnings, then each further warning of `runs` once, with the runs' names. */
+/**
+ * Returns the base's warnings, then each further warning of `runs` once, with the runs' names.
+ * `listsGuesses` returns the minor guesses themselves instead of their count.
+ */
 export function scenarioWarnings(
-  { warnings: ofBase }: LoadedScenario,
+  scenario: LoadedScenario,
   runs: readonly PlannedRun[],
+  listsGuesses = false,
 ): string[] {
+  const shown = (all: readonly ScenarioWarning[]) =>
+    listsGuesses ? all.flatMap((each) => each.guesses ?? each) : all;
+  const ofBase = shown(scenario.warnings);
   const known = new Set(ofBase.map(problemText));
   const variantsOf = new Map<string, Set<string>>();
   for (const { variant, warnings = [] } of runs) {
-    for (const warning of warnings.filter((each) => !known.has(problemText(each)))) {
+    for (const warning of shown(warnings).filter((each) => !known.has(problemText(each)))) {
       const text = formatProblem(warning);
       variantsOf.set(text, (variantsOf.get(text) ?? new Set<string>()).add(variant));
     }

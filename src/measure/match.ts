@@ -35,6 +35,17 @@ export interface Match {
   readonly errorFactor: number;
 }
 
+/** The field in which a result holds the match of its scenario. */
+export interface Matched {
+  /** Absent if the scenario has no `measured` section, and null if it was never fitted. */
+  match?: Match | null;
+}
+
+/** Whether the scenario is so far from its server that its figures are unreliable. */
+export function isPoorMatch({ match }: Readonly<Matched>): boolean {
+  return match?.verdict === 'poor';
+}
+
 /** The largest ratios between server and model in a good and in a fair match. */
 const LIMITS = {
   executionTime: { name: 'execution time', good: 1.15, fair: 1.5 },

@@ -3,6 +3,7 @@ import type { CostCategory } from './charges.ts';
 import type { ErrorRange } from './error-ranges.ts';
 import type { Estimation } from './estimation.ts';
 import type { OperationHistory } from './history/history.ts';
+import type { Matched } from './match.ts';
 import type { Phase } from './outages/failovers.ts';
 import type { SeriesPoints } from './series/series.ts';
 import type { Estimate } from './statistics/estimates.ts';
@@ -177,9 +178,10 @@ export interface Confidence {
   server: string;
   /**
    * `calibration`: a profile from `pgherd calibrate`; `profile`: other user-defined statement
-   * costs; `preset`: an instance type; `default`: the generic CPU.
+   * costs; `preset`: an instance type; `default`: the generic CPU; `fitted`: a server's
+   * measurements.
    */
-  costs: 'calibration' | 'profile' | 'preset' | 'default';
+  costs: 'calibration' | 'profile' | 'preset' | 'default' | 'fitted';
   instance: string | null;
   vcpus: number;
   error: ErrorRange;
@@ -217,7 +219,7 @@ export interface BillItem {
   priceList?: 'EC2' | 'RDS';
 }
 
-export interface RunResult extends Warned {
+export interface RunResult extends Warned, Matched {
   /** `base`, the variant's name, or `path=value,...` for a point of a sweep. */
   variant: string;
   title?: string;

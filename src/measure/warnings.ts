@@ -8,6 +8,7 @@ export type ScenarioWarningCode =
   | 'assumed-value'
   | 'guessed-statistics'
   | 'approximated-sql'
+  | 'minor-guesses'
   | 'model-limit'
   | 'failed-calibration'
   | 'likely-mistake'
@@ -20,7 +21,7 @@ export type ScenarioWarningCode =
 
 /** A warning's code with its data. Times are in seconds, and utilizations are fractions. */
 export type WarningData =
-  | { code: ScenarioWarningCode; subject?: string }
+  | { code: ScenarioWarningCode; subject?: string; count?: number }
   | {
       code: 'still-down';
       operation: string;
@@ -40,6 +41,9 @@ export type WarningData =
   | { code: 'session-limit'; clients: string; sessions: number }
   | { code: 'within-noise'; check: string }
   | { code: 'unconfirmed' }
+  | { code: 'inexact-match'; verdict: 'fair' | 'poor' }
+  | { code: 'unverified' }
+  | { code: 'other-databases'; share: number }
   | { code: 'few-transactions'; transactions: number }
   | { code: 'burstable-cpu'; instance: string }
   | { code: 'thin-margin'; cpu: number }
@@ -65,6 +69,12 @@ export function warningFields(all: Warning[]): Warned {
 export function codedWarnings({ warnings, codedWarnings: coded }: Readonly<Warned>): Warning[] {
   const byText = new Map(coded?.map((each) => [each.text, each]));
   return warnings.map((text) => byText.get(text) ?? { code: 'uncoded', text });
+}
+
+/** Returns the fields of a result with `first` before its other warnings, each text once. */
+export function withFirstWarnings(first: readonly Warning[], result: Readonly<Warned>): Warned {
+  const isOther = ({ text }: Warning) => first.every((each) => each.text !== text);
+  return warningFields([...first, ...codedWarnings(result).filter(isOther)]);
 }
 
 /** Returns the warning in a list if `condition` is truthy, and otherwise an empty list. */

@@ -29,6 +29,7 @@ function runOf(run: RunResult): Record<string, unknown> {
     metrics: sorted(run.metrics),
     ...(run.withUnfinished ? { withUnfinished: sorted(run.withUnfinished) } : {}),
     busiest: busiestResource(run.metrics),
+    ...(run.match === undefined ? {} : { match: run.match }),
     ...(run.confidence ? { confidence: run.confidence } : {}),
     ...(run.precision ? { precision: run.precision } : {}),
     ...(run.bill ? { bill: run.bill } : {}),

@@ -1,6 +1,7 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
 
 import { counted, formatBytes, formatCount, formatPercent } from '../kernel/format.ts';
+import { isPoorMatch } from '../measure/match.ts';
 import type { ComparisonResult } from '../measure/result.ts';
 import { STANDARD_FAILURE } from '../studies/size/failure.ts';
 import { conditionsText } from '../studies/size/recommend.ts';
@@ -12,6 +13,7 @@ import type {
   Winner,
 } from '../studies/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
+import { NO_MATCH } from './match.ts';
 import { formatValue } from './units.ts';
 import { sides } from './verdicts.ts';
 
@@ -25,9 +27,23 @@ export function costText({ load, fixedMonthly }: SizedCandidate): string {
   return load ? formatDollars(load.monthly) : `${formatDollars(fixedMonthly)}+`;
 }
 
-/** Returns the configuration that a report leads with, and that is written as a scenario. */
-export function leadOf({ recommended, winner }: Sizing): Winner | null {
-  return recommended ?? winner;
+/**
+ * Returns the configuration that a report leads with, and that is written as a scenario. A poor
+ * match has none.
+ */
+export function leadOf(sizing: Sizing): Winner | null {
+  return isPoorMatch(sizing) ? null : (sizing.recommended ?? sizing.winner);
+}
+
+/** Returns the answer for a scenario that matches its server poorly. */
+export function poorMatchText({ winner }: Sizing): string {
+  const found = winner
+    ? `the cheapest candidate that passes is ${winner.label}`
+    : 'no candidate is known to pass';
+  return (
+    `${NO_MATCH}, so nothing is recommended and no scenario is written. In the model, ${found}, ` +
+    'but that is unreliable.'
+  );
 }
 
 /** Returns the cheapest candidate that passes, if another one is recommended. */
@@ -52,7 +68,7 @@ function withValues(text: string, checks: readonly ComparisonResult[]): string {
 }
 
 /** Says under which worse conditions the recommended candidate still meets the requirements. */
-export function marginLines({ margin, burstable, data }: Recommendation): string[] {
+export function marginLines({ margin, burstable, data, cpuError }: Recommendation): string[] {
   const { cpuSlowdown, growthDays, addedBytes, load } = margin;
   const conditions = conditionsText(cpuSlowdown, addedBytes > 0 ? growthDays : 0);
   const size = addedBytes > 0 ? ` (${formatBytes(data.bytes + addedBytes)})` : '';
@@ -61,7 +77,9 @@ export function marginLines({ margin, burstable, data }: Recommendation): string
   return [
     `it still passes ${conditions}${size}: p99 ${seconds(load.latencyP99)}, CPU ` +
       `${formatPercent(load.cpu)}, disk I/O ${formatPercent(load.disk)}. That CPU is the bad end ` +
-      'of the model’s measured error',
+      (cpuError.matchFactor
+        ? 'of the model’s error, with the match'
+        : 'of the model’s measured error'),
     ...(burstable && isUnder ? [`it is burstable, but even then it stays under ${baseline}`] : []),
     ...(burstable && !isUnder
       ? [`it is burstable and would then exceed ${baseline}; the scenario asks for this type`]

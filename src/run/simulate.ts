@@ -29,6 +29,7 @@ import { confidenceOf } from './confidence.ts';
 import { deadConnectionWarnings } from './dead-connections.ts';
 import { Driver } from './driver.ts';
 import { limitWarnings } from './limits.ts';
+import { matchField, matchWarnings } from './match-warnings.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
 import { workOf } from './run-time.ts';
@@ -154,6 +155,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     claims: claimsOf(run, observe, (each) => judge(each, metrics)),
     invariants: measured.invariants,
     ...warningFields([
+      ...matchWarnings(scenario),
       ...run.warnings.map(resultWarning),
       ...stillDown,
       ...deadConnectionWarnings(scenario, world, record, measured.outages),
@@ -162,6 +164,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
       ...billWarnings(scenario, measured.bill),
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
     ]),
+    ...matchField(scenario),
     ...(confidence.length > 0 ? { confidence } : {}),
     ...(writeBack.length > 0 ? { writeBack } : {}),
     work: workOf(world, scenario),

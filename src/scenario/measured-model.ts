@@ -1,3 +1,4 @@
+import type { Instance } from '../hardware/presets/instances.ts';
 import type { Match } from '../measure/match.ts';
 
 /** What a real server measured. Times are in seconds, and null means that it does not say. */
@@ -16,6 +17,8 @@ export interface Measurements {
 
 /** The `measured` section. */
 export interface Measured extends Measurements {
+  /** The measured server's instance type; null if it is not known. */
+  readonly instance: Instance | null;
   /** Null if the scenario has not been fitted. */
   readonly match: Match | null;
 }

@@ -2,6 +2,7 @@ import type { ScenarioDocument } from './document/document.ts';
 import { Expansion, type Locate, type Values } from './expand/expansion.ts';
 import { inlineFiles } from './expand/files.ts';
 import { lint } from './lint/lint.ts';
+import { withoutMinorGuesses } from './lint/minor-guesses.ts';
 import type { Scenario } from './model.ts';
 import { type Finding, locateWarning, type Problem, type ScenarioWarning } from './problem.ts';
 import { contextOf, type PipelineOptions } from './resolve/context.ts';
@@ -40,7 +41,8 @@ export function normalize(document: ScenarioDocument, options: PipelineOptions):
   const scenario = resolveScenario(context);
   const { problems, warnings } = context.findings;
   if (problems.length > 0) return failed(locate, problems);
-  const all = [...warnings, ...lint(scenario, parsed.data, catalog)].map((each) =>
+  const found = [...warnings, ...lint(scenario, parsed.data, catalog)];
+  const all = withoutMinorGuesses(found, scenario.measured).map((each) =>
     locateWarning(locate, each),
   );
   return { ok: true, scenario, warnings: [...expansion.warnings, ...all], values, locate };

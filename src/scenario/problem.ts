@@ -49,8 +49,17 @@ interface Coded {
   readonly objection?: string;
 }
 
-export type WarningFinding = Finding & Coded;
-export type ScenarioWarning = Problem & Coded;
+export interface WarningFinding extends Finding, Coded {
+  /** For a guessed value: the names of the statements that depend on it, null for one without. */
+  readonly guessedFor?: readonly (string | null)[];
+  /** For `minor-guesses`: the warnings that it replaces. */
+  readonly guesses?: readonly WarningFinding[];
+}
+
+export interface ScenarioWarning extends Problem, Coded {
+  /** For `minor-guesses`: the warnings that it replaces. */
+  readonly guesses?: readonly ScenarioWarning[];
+}
 
 /** Turns findings of one kind into warnings. */
 export function withCode(code: Coded['code'], findings: readonly Finding[]): WarningFinding[] {
@@ -60,14 +69,20 @@ export function withCode(code: Coded['code'], findings: readonly Finding[]): War
 /** Maps a warning to its source location, and keeps its code and data. */
 export function locateWarning(
   locate: (finding: Finding) => Problem,
-  { code, objection, ...finding }: WarningFinding,
+  { code, objection, guessedFor: _, guesses, ...finding }: WarningFinding,
 ): ScenarioWarning {
-  return { ...locate(finding), code, ...(objection === undefined ? {} : { objection }) };
+  return {
+    ...locate(finding),
+    code,
+    ...(objection === undefined ? {} : { objection }),
+    ...(guesses && { guesses: guesses.map((each) => locateWarning(locate, each)) }),
+  };
 }
 
 /** Returns a scenario's warning as a result holds it, without its location. */
 export function resultWarning(warning: ScenarioWarning): Warning {
-  return { code: warning.code, subject: warning.what, text: problemText(warning) };
+  const { code, what: subject, guesses } = warning;
+  return { code, subject, ...(guesses && { count: guesses.length }), text: problemText(warning) };
 }
 
 /** The texts of the scenario's warnings that a search leaves out of its answer. */

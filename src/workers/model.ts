@@ -5,7 +5,7 @@ import type { StatementUsage } from '../postgres/protocol/statement.ts';
 import type { Recording, RecordingRequest } from '../report/exports/recording.ts';
 import type { HistoryFormat } from '../report/history.ts';
 import type { Sheet } from '../report/views/view.ts';
-import type { Problem } from '../scenario/problem.ts';
+import type { Problem, ScenarioWarning } from '../scenario/problem.ts';
 import type { FileText } from '../scenario/resolve/context.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { PlanNode } from '../sql/compile/plan.ts';
@@ -52,7 +52,7 @@ export interface LoadedScenario {
   seed: number;
   durationSeconds: number;
   warmupSeconds: number;
-  warnings: readonly Problem[];
+  warnings: readonly ScenarioWarning[];
   runs: readonly PlannedRun[];
   /** Returns the base configuration's statements with their Postgres plans. */
   statements?(): Promise<readonly ExplainedStatement[]>;
@@ -75,7 +75,7 @@ export interface PlannedRun {
   /** Other names that select this run. */
   aliases?: readonly string[];
   /** All warnings about this run, including those that it shares with the base. */
-  warnings?: readonly Problem[];
+  warnings?: readonly ScenarioWarning[];
   /** The primary's synchronous_standby_names at the start. */
   standbyNames?: string;
   /** The variant's seed and duration, which may override the scenario's. */

@@ -1,5 +1,7 @@
 /** `pgherd capacity FILE`. The search and its reports are loaded only when it runs. */
+
 import { type Command, Option } from 'commander';
+import { isPoorMatch } from '../../measure/match.ts';
 import { codedWarnings, warnIf, warningFields } from '../../measure/warnings.ts';
 import { reportAssets } from '../../platform/assets.ts';
 import { formatProblem } from '../../scenario/problem.ts';
@@ -32,7 +34,8 @@ Examples:
   $ pgherd capacity my.yaml --full                  also judge downtime and data loss
 
 Exit status: 0 every variant meets \`slo\` at today's load, 1 a variant does not, 2 bad input, 3 no
-check of \`slo\` could be judged without --full, 70 internal error.`;
+check of \`slo\` could be judged without --full or the scenario matches its server poorly,
+70 internal error.`;
 
 const GUESSED_HARDWARE =
   'the scenario’s hardware is a guess, so this may not be the capacity of your server; correct ' +
@@ -78,7 +81,7 @@ async function capacity(
   const { findCapacity } = await import('../../studies/capacity/capacity.ts');
   const { renderCapacityText } = await import('../../report/capacity/text.ts');
   const { meetsSloToday } = await import('../../report/capacity/wording.ts');
-  const { importGuesses } = await import('../import-guesses.ts');
+  const { importGuesses, withImportWarning } = await import('../import-guesses.ts');
   const { transactions, full, confirm } = options;
   const onRound = (round: number) => announce(`round ${round}`);
   const found = await findCapacity(simulator, requests, { transactions, full, confirm, onRound });
@@ -89,15 +92,17 @@ async function capacity(
     { code: 'assumed-value', subject: 'hardware' },
     GUESSED_HARDWARE,
   );
-  const variants = found.variants.map((each) => ({
-    ...each,
-    ...warningFields([...hardware, ...guesses.workload, ...codedWarnings(each)]),
-  }));
+  const variants = found.variants
+    .map((each) => ({
+      ...each,
+      ...warningFields([...hardware, ...guesses.workload, ...codedWarnings(each)]),
+    }))
+    .map((each) => withImportWarning(source.text, each));
   const report = { version: io.version, scenario: scenario.name, variants };
   const isUnjudged = variants.some(
     ({ checks }) => checks.length > 0 && checks.every(({ result }) => result === null),
   );
-  const passed = isUnjudged ? EXIT.inconclusive : EXIT.held;
+  const passed = isUnjudged || variants.some(isPoorMatch) ? EXIT.inconclusive : EXIT.held;
   return publishSearch(
     {
       text: (style) => renderCapacityText(report, style),

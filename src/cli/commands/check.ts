@@ -47,7 +47,8 @@ async function checkOne(
     return false;
   }
   const { runs } = loaded.scenario;
-  for (const text of scenarioWarnings(loaded.scenario, runs)) io.stderr.write(`warning: ${text}\n`);
+  for (const text of scenarioWarnings(loaded.scenario, runs, true))
+    io.stderr.write(`warning: ${text}\n`);
   const refusals = new Set<string>(); // report an error shared by several runs once
   for (const run of runs) {
     for (const problem of await run.refusals()) refusals.add(formatProblem(problem));

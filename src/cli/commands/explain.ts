@@ -3,6 +3,7 @@ import type { Settings } from '../../components/outage-causes.ts';
 import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { codedWarnings } from '../../measure/warnings.ts';
+import { matchLines } from '../../report/match.ts';
 import { poolLines } from '../../report/pool-notes.ts';
 import { type Alternative, alternativeLines } from '../../report/terminal/alternatives.ts';
 import { backlogLines, deadlockLines } from '../../report/terminal/backlog.ts';
@@ -17,6 +18,7 @@ import type { LoadedScenario, PlannedRun, Source } from '../../workers/model.ts'
 import type { TaskOutcome } from '../../workers/tasks.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
+import { withImportWarning } from '../import-guesses.ts';
 import type { Io } from '../io.ts';
 import { Progress } from '../progress.ts';
 import { styleFor } from '../terminal.ts';
@@ -71,7 +73,8 @@ export async function explainCommand(
   if (io.interrupted.aborted) return EXIT.interrupted;
   const style = styleFor(io.stdout, io.env);
   const { standbyNames = '' } = loaded.scenario.runs[place]!;
-  const lines = explained(runs, delays, alternatives, standbyNames, style);
+  const warned = runs.map((each) => withImportWarning(found.source.text, each));
+  const lines = explained(warned, delays, alternatives, standbyNames, style);
   io.stdout.write(`${[...lessonLines(loaded.scenario, style), ...lines].join('\n')}\n`);
   return EXIT.held;
 }
@@ -226,7 +229,7 @@ function explained(
   style: Style,
 ): string[] {
   const run = runs[0]!;
-  const sections = [eventLines(run, style)];
+  const sections = [matchLines([run], style), eventLines(run, style)];
   for (const delay of delays) {
     const outcomeOf = (all: readonly RunResult[]) => ({
       totals: all.map((each) => delay.lengthIn(each)),

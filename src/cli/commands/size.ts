@@ -1,5 +1,7 @@
 /** `pgherd size`: finds the cheapest configuration that meets `slo`, and writes it out. */
+
 import type { Command } from 'commander';
+import { isPoorMatch } from '../../measure/match.ts';
 import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
 import { reportAssets } from '../../platform/assets.ts';
 import { writeWhole } from '../../platform/output-files.ts';
@@ -15,7 +17,7 @@ import { CannotSize } from '../../studies/size/plan.ts';
 import type { Sizing } from '../../studies/size/result.ts';
 import { findSize } from '../../studies/size/size.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
-import { importGuesses } from '../import-guesses.ts';
+import { importGuesses, withImportWarning } from '../import-guesses.ts';
 import type { Io } from '../io.ts';
 import { pageCommand } from '../page-command.ts';
 import {
@@ -45,7 +47,8 @@ Examples:
   $ pgherd size shop.yaml --slo 'commits.lost == 0' --slo 'outage.write < 60s'
   $ pgherd size shop.yaml --set 'size.storage=[rds, aurora]' --out managed.yaml
 
-Exit status: 0 a candidate meets the requirements, 1 none does, 2 bad input, 70 internal error.`;
+Exit status: 0 a candidate meets the requirements, 1 none does, 2 bad input, 3 the scenario
+matches its server too poorly for a recommendation, 70 internal error.`;
 
 const GUESSED_HARDWARE =
   'the scenario’s hardware is a guess, so "as written" and the scaling ladder may not describe ' +
@@ -105,7 +108,9 @@ async function sizeCommand(
     ...sizing,
     ...warningFields([...guesses.workload, ...hardware, ...codedWarnings(sizing)]),
   };
-  const ladder = options.ladder === false ? null : await ladderFor(sizing, search);
+  sizing = withImportWarning(search.source.text, sizing);
+  const isPoor = isPoorMatch(sizing);
+  const ladder = options.ladder === false || isPoor ? null : await ladderFor(sizing, search);
   const { written, failure } = saveWinner(sizing, search, options, guesses.workload);
   const status = await publishSearch(
     {
@@ -116,7 +121,7 @@ async function sizeCommand(
       json: () => ({ pgherd: io.version, ...sizing, ladder, written }),
       html: () => renderSizingHtml(sizing, io.version, ladder, reportAssets(), command),
     },
-    sizing.winner ? EXIT.held : EXIT.failed,
+    sizing.winner ? (isPoor ? EXIT.inconclusive : EXIT.held) : EXIT.failed,
     options,
     io,
   );

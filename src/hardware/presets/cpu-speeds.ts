@@ -109,19 +109,25 @@ const AZURE: Scores = {
 export function cpuSpeedOf({ name, provider }: Pick<Instance, 'name' | 'provider'>): number | null {
   const score =
     provider === 'gcp'
-      ? GCP[name.split('-')[0]!]
+      ? GCP[instanceFamily({ name, provider })]
       : provider === 'azure'
         ? azureScore(name)
-        : awsScore(name);
+        : awsScore(instanceFamily({ name, provider }));
   return score === undefined ? null : score / REFERENCE_SCORE;
+}
+
+/** Returns the part of an instance's name that its other sizes share, also on RDS: `m7g`. */
+export function instanceFamily({ name, provider }: Pick<Instance, 'name' | 'provider'>): string {
+  if (provider === 'gcp') return name.split('-')[0]!;
+  if (provider === 'azure') return name.replace(/[\d-]+/, '');
+  return name.replace(/^db\./, '').split('.')[0]!;
 }
 
 /**
  * Variants with local drives or faster networks (`d`, `n`) have their base family's CPU. A family
  * without a score takes that of its generation's general-purpose family.
  */
-function awsScore(name: string): number | undefined {
-  const family = name.replace(/^db\./, '').split('.')[0]!;
+function awsScore(family: string): number | undefined {
   const base = family.replace(/(-flex|dn|d|n)$/, '');
   return AWS[family] ?? AWS[SAME_CPU[base] ?? base] ?? AWS[base.replace(/^[crx]/, 'm')];
 }

@@ -1,4 +1,5 @@
 /** Renders the result of a capacity search as a self-contained HTML page. */
+import { isPoorMatch } from '../../measure/match.ts';
 import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
 import { capacityCharts } from '../charts/sections.ts';
 import { type Document, renderDocument, warningSection } from '../html/document.ts';
@@ -6,6 +7,7 @@ import { html, type Markup } from '../html/markup.ts';
 import { named } from '../html/prose.ts';
 import type { Assets } from '../html/shell.ts';
 import { table, tabs, variantsLeftOut } from '../html/tables-and-tabs.ts';
+import { matchNotes, NO_MATCH } from '../match.ts';
 import { pointNames } from '../terminal/tables.ts';
 import {
   answerOf,
@@ -30,12 +32,13 @@ export function renderCapacityHtml(
   const warnings = warningsOf(variants, names);
   const notes = notesOf(variants).map((text) => html`<p class="why">${text}</p>`);
   const summary = table(summaryRows(variants, names), { text: [4, 5] });
+  const passed = variants.some(isPoorMatch) ? 'inconclusive' : 'held';
   const document: Document = {
     title: `Capacity of ${scenario}`,
     facts: `seed ${variants[0]!.seed}`,
     answer: variants.length === 1 ? answerOf(variants[0]!) : comparison(variants, names),
-    caveat: criterionOf(variants),
-    standing: variants.every(meetsSloToday) ? 'held' : 'failed',
+    caveat: [...matchNotes(variants), criterionOf(variants)].join(' '),
+    standing: variants.every(meetsSloToday) ? passed : 'failed',
     sections: [
       ['Results', html`<h2>Results</h2>${summary}${notes}`],
       ['Charts', capacityCharts(report)],
@@ -51,6 +54,8 @@ export function renderCapacityHtml(
 
 /** Names the variants with the highest and the lowest capacity, and those that fail today. */
 function comparison(variants: readonly VariantCapacity[], names: readonly string[]): Markup {
+  if (variants.some(isPoorMatch))
+    return html`${NO_MATCH}, so the capacity is unknown. The figures below are unreliable.`;
   const loads = variants.map(({ capacity }) => capacity?.load ?? 0);
   const [most, least] = [Math.max(...loads), Math.min(...loads)];
   if (most === 0) return html`No load passes in any variant.`;

@@ -1,7 +1,9 @@
 /** Renders the result of a capacity search for a terminal. */
 
 import { formatNumber, formatSeconds } from '../../kernel/format.ts';
+import { isPoorMatch } from '../../measure/match.ts';
 import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
+import { matchLines } from '../match.ts';
 import { type Style, shorten, wrap } from '../terminal/style.ts';
 import { pointNames } from '../terminal/tables.ts';
 import { axesOf, curveOf } from './curve.ts';
@@ -31,9 +33,9 @@ export function renderCapacityText({ scenario, variants }: CapacityReport, style
     variants.length > 1 || names[0] !== 'base' ? `${scenario}, ${names[0]}` : scenario;
   const sections = [
     wrap(`${subject}: ${answerOf(first)}`, style.width).map((line) =>
-      meetsSloToday(first) ? style.strong(line) : style.bad(line),
+      meetsSloToday(first) && !isPoorMatch(first) ? style.strong(line) : style.bad(line),
     ),
-    paragraph(criterionOf(variants)),
+    [...matchLines(variants, style, '  '), ...paragraph(criterionOf(variants))],
     summary(variants, names, style),
     plot(variants.slice(0, LETTERS.length), names, style),
     warningsOf(variants, names).flatMap((text) => paragraph(`warning: ${text}`, style.doubtful)),

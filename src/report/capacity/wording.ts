@@ -1,9 +1,11 @@
 /** The sentences and table cells that the text and HTML capacity reports share. */
 
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../kernel/format.ts';
+import { isPoorMatch } from '../../measure/match.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
+import { NO_MATCH } from '../match.ts';
 import { formatValue } from '../units.ts';
 import { sides } from '../verdicts.ts';
 
@@ -28,6 +30,21 @@ export function tps(load: number): string {
 
 /** Returns the answer for one variant, in two or three sentences. */
 export function answerOf(found: VariantCapacity): string {
+  if (!isPoorMatch(found)) return findingOf(found);
+  const { capacity } = found;
+  const figure = capacity ? `reaches ${tps(capacity.load)}` : 'passes at no load';
+  const today = meetsSloToday(found) || !capacity ? '' : " and fails at today's load";
+  return (
+    `${NO_MATCH}, so the capacity is unknown. The model ${figure}${today}, ` +
+    'but that is unreliable.'
+  );
+}
+
+function rangeText({ low, high }: NonNullable<VariantCapacity['range']>): string {
+  return `${formatNumber(significant(low, 3))} to ${tps(high)}`;
+}
+
+function findingOf(found: VariantCapacity): string {
   const { capacity, next, today, headroom, outcome, peakAt } = found;
   if (capacity === null) {
     const lowest = loadOf(next!, found);
@@ -45,7 +62,8 @@ export function answerOf(found: VariantCapacity): string {
     : outcome === 'plateau'
       ? 'More sessions add latency but no throughput.'
       : 'The search cannot go higher.';
-  return [`Capacity is ${amount}.`, relation, beyond, limitOf(found)].join(' ').trim();
+  const range = found.range ? `, or ${rangeText(found.range)} within the model's error` : '';
+  return [`Capacity is ${amount}${range}.`, relation, beyond, limitOf(found)].join(' ').trim();
 }
 
 /** Returns one row per variant, below a header. */
@@ -53,11 +71,13 @@ export function summaryRows(variants: Variants, names: readonly string[]): strin
   const rows = variants.map((found, i) => {
     const { capacity, next, today, headroom, bottleneck, outcome } = found;
     const atLeast = outcome === 'at least' ? '≥ ' : '';
+    const isPoor = isPoorMatch(found);
+    const remark = isPoor ? ' (unreliable)' : found.range ? ` (${rangeText(found.range)})` : '';
     return [
       names[i]!,
       tps(today.load),
-      capacity ? atLeast + tps(capacity.load) : 'none',
-      headroom === null ? '-' : atLeast + times(headroom),
+      (capacity ? atLeast + tps(capacity.load) : 'none') + remark,
+      headroom === null || isPoor ? '-' : atLeast + times(headroom),
       bottleneck ? `${bottleneck.name} ${formatPercent(bottleneck.utilization)}` : '-',
       next ? (next.failed[0]?.text ?? next.overload!) : '-',
     ];

@@ -3,6 +3,7 @@
 import { checksOf, failedChecksOf, isChecked } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { namesRun } from '../../scenario/checks/expression.ts';
+import { matchNotes } from '../match.ts';
 import type { Report } from '../report.ts';
 import type { ResultTable } from '../result-table.ts';
 import { shortNames } from '../terminal/tables.ts';
@@ -27,10 +28,11 @@ export function answer(report: Report, given: readonly Shown[], table?: ResultTa
   );
 }
 
-/** Says where the figures of the answer come from, unless from one full run each. */
+/** States the match, and where the figures come from unless from one full run each. */
 export function caveatOf({ runs }: Report, shown: readonly Shown[]): string {
   const seeds = shown[0]!.runs.length;
   return [
+    ...matchNotes(runs),
     ...(seeds > 1 ? [`Figures are means over ${seeds} seeds.`] : []),
     ...(runs.some(({ estimated }) => estimated) ? ['Figures are estimates from --fast.'] : []),
   ].join(' ');

@@ -1,7 +1,9 @@
 /** Renders the result of `pgherd size` as one HTML page. */
+import { isPoorMatch } from '../../measure/match.ts';
 import type { Ladder } from '../../studies/ladder/ladder.ts';
 import type { SizedCandidate, Sizing, Winner } from '../../studies/size/result.ts';
 import { sizingCharts } from '../charts/sections.ts';
+import { matchNotes } from '../match.ts';
 import {
   billRows,
   cheaperOf,
@@ -14,6 +16,7 @@ import {
   headroomLines,
   leadOf,
   marginLines,
+  poorMatchText,
   reasonText,
 } from '../sizing-figures.ts';
 import { ladderText } from '../terminal/ladder.ts';
@@ -33,11 +36,15 @@ export function renderSizingHtml(
   const { scenario, nearestMiss, warnings, seed } = sizing;
   const winner = leadOf(sizing);
   const judged = winner ?? nearestMiss;
+  const closing: Document['sections'] = [
+    ['Warnings', warningSection(warnings)],
+    ['Search', html`<h2>Search</h2><p>${countsText(sizing)}</p>`],
+  ];
   const document: Document = {
     title: `Sizing ${scenario}`,
     facts: `variant ${sizing.variant}, seed ${seed}, ${sizing.counts.candidates} candidates`,
     answer: html`${answerOf(sizing)} The scenario ${currentText(sizing)}.`,
-    caveat: '',
+    caveat: matchNotes([sizing]).join(' '),
     standing: winner ? 'held' : 'failed',
     sections: [
       [sizing.recommended ? 'Recommended' : 'Cheapest', winner && winnerMarkup(sizing, winner)],
@@ -45,14 +52,16 @@ export function renderSizingHtml(
       ['Charts', sizingCharts(sizing)],
       ['Frontier', frontierMarkup(sizing)],
       ['Ladder', ladder && ladderMarkup(ladder)],
-      ['Warnings', warningSection(warnings)],
-      ['Search', html`<h2>Search</h2><p>${countsText(sizing)}</p>`],
+      ...closing,
     ],
     warnings: warnings.length,
     command,
     version,
   };
-  return renderDocument(document, assets);
+  if (!isPoorMatch(sizing)) return renderDocument(document, assets);
+  const standing = sizing.winner ? 'inconclusive' : 'failed';
+  const answer = poorMatchText(sizing);
+  return renderDocument({ ...document, answer, standing, sections: closing }, assets);
 }
 
 function answerOf(sizing: Sizing): Markup {

@@ -1,8 +1,11 @@
 /** Renders the result of `pgherd size` for a terminal, and its winner as a scenario file. */
+
 import { Document, isMap, isSeq, visit } from 'yaml';
+import { isPoorMatch } from '../../measure/match.ts';
 import type { Warning } from '../../measure/warnings.ts';
 import type { Sizing, Winner } from '../../studies/size/result.ts';
 import { withEscapedControls } from '../control-characters.ts';
+import { matchLines } from '../match.ts';
 import {
   billRows,
   cheaperOf,
@@ -16,6 +19,7 @@ import {
   headroomLines,
   leadOf,
   marginLines,
+  poorMatchText,
   reasonText,
 } from '../sizing-figures.ts';
 import { type Style, table, wrap } from './style.ts';
@@ -28,14 +32,19 @@ export function renderSizing(given: Sizing, style: Style): string {
   const { scenario, variant, warnings } = sizing;
   const winner = leadOf(sizing);
   const excluded = exclusionLines(sizing, winner ? ['unavailable'] : ['unavailable', 'pruned']);
-  const sections = [
-    [
-      style.strong(`${scenario}${variant === 'base' ? '' : `, ${variant}`}`),
-      ...indented([currentText(sizing)], style).map(style.faint),
-    ],
+  const title = style.strong(`${scenario}${variant === 'base' ? '' : `, ${variant}`}`);
+  const match = matchLines([sizing], style, '  ');
+  const unreliable = () => [
+    [title, ...indented([poorMatchText(sizing)], style).map(style.bad), ...match],
+  ];
+  const answer = () => [
+    [title, ...indented([currentText(sizing)], style).map(style.faint), ...match],
     ...(winner ? winnerSections(sizing, winner, style) : [missSection(sizing, style)]),
     runnersUpSection(sizing, style),
     frontierSection(sizing, style),
+  ];
+  const sections = [
+    ...(isPoorMatch(sizing) ? unreliable() : answer()),
     [style.strong('search'), ...indented([countsText(sizing), ...excluded], style)],
     warnings.flatMap((text) => wrap(`warning: ${text}`, style.width, 2).map(style.doubtful)),
   ];

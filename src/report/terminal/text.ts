@@ -5,6 +5,7 @@ import { confidenceLines } from '../confidence.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { estimationSections } from '../estimation.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
+import { matchLines } from '../match.ts';
 import { poolLines } from '../pool-notes.ts';
 import { precisionLines } from '../precision.ts';
 import { internalErrorNotes, type Report } from '../report.ts';
@@ -30,7 +31,7 @@ export function renderText(given: Report, style: Style): string {
   if (runs.length === 0) return 'no runs\n';
   const first = firstOfEach(runs);
   const sections = [
-    header(report, style),
+    [...header(report, style), ...matchLines(runs, style)],
     verdictLines(runs, style),
     internalErrorNotes(report).flatMap((note) => wrap(note, style.width).map(style.doubtful)),
     report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),

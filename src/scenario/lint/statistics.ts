@@ -18,6 +18,7 @@ import type { Catalog } from '../catalog.ts';
 import type { Scenario } from '../model.ts';
 import { type Finding, type WarningFinding, withCode } from '../problem.ts';
 import { plannedScripts } from '../resolve/workload/pgbench-plans.ts';
+import { plannedNames } from '../resolve/workload/plans.ts';
 import { predefinedOf, scriptsOf } from '../resolve/workload/scripts.ts';
 
 /** Runs of a script whose values are compared with the statistics. */
@@ -40,14 +41,17 @@ export function statisticsWarnings(scenario: Scenario, components: Catalog): War
       key === undefined
         ? { path: ['workload', 'schema'], what: `the table ${tableName(table)}` }
         : { path: ['workload', 'statistics', key] };
-    const reasons = [
-      ...missingRows(plans, table, hasNoRows),
-      ...assumedJoinColumns(plans, table),
-      ...guesses(plans, table),
-    ];
     const at = (why: string) => ({ ...place, why, atKey: true });
     const unsent = unsentValues(scenario, plans, table, components).map(at);
-    return [...withCode('guessed-statistics', reasons.map(at)), ...withCode('model-limit', unsent)];
+    const reasons = [
+      ...missingRows(plans, table, hasNoRows).map(at),
+      ...assumedJoinColumns(plans, table).map((why) => ({
+        ...at(why),
+        guessedFor: statementsOn(scenario, plans, table),
+      })),
+      ...guesses(plans, table).map(at),
+    ];
+    return [...withCode('guessed-statistics', reasons), ...withCode('model-limit', unsent)];
   });
   return [...ofTables, ...withCode('likely-mistake', missingStatements(scenario, plans))];
 }
@@ -80,13 +84,25 @@ function missingRows(plans: PlanAnswer, table: CatalogTable, hasNoRows: boolean)
   ];
 }
 
+function nodesOn({ schema, name }: CatalogTable, plan: PlanNode): PlanNode[] {
+  return nodesOf(plan).filter(
+    (node) => node['Relation Name'] === name && (node.Schema ?? 'public') === schema,
+  );
+}
+
+/** Returns the names of the statements that use a table, with null for one that has no name. */
+function statementsOn(scenario: Scenario, plans: PlanAnswer, table: CatalogTable) {
+  const names = plannedNames(scenario);
+  return plans.statements.flatMap(({ generic }, i) =>
+    nodesOn(table, generic).length > 0 ? [names[i] ?? null] : [],
+  );
+}
+
 /** Columns by which a join looks up many rows only because their distinct count is unknown. */
 function assumedJoinColumns(plans: PlanAnswer, table: CatalogTable): string[] {
   const own = factsFor(plans.catalog, plans.facts, table);
-  const isOfTable = (node: PlanNode) =>
-    node['Relation Name'] === table.name && (node.Schema ?? 'public') === table.schema;
   const joined = plans.statements
-    .flatMap(({ generic }) => nodesOf(generic).filter(isOfTable))
+    .flatMap(({ generic }) => nodesOn(table, generic))
     .filter((node) => node['Plan Rows'] >= MANY_ROWS)
     .flatMap((node) =>
       conditionsOf(node['Index Cond'] ?? (node['Recheck Cond'] as string | undefined)),

@@ -20,7 +20,8 @@ export function resolveMeasured(context: Context): Measured | undefined {
     const why = 'needs the size of the server; add measured.cores or measured.instance';
     context.findings.problem(['measured', 'cpu_utilization'], why, { atKey: true });
   }
-  return { ...measurements, match: given.model ? recordedMatch(measurements, given.model) : null };
+  const match = given.model ? recordedMatch(measurements, given.model) : null;
+  return { ...measurements, instance, match };
 }
 
 /** The speed of the measured server's CPU, relative to the reference CPU. */

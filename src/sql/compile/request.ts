@@ -103,6 +103,8 @@ const warning = z.object({
   subject: z.string(),
   /** The rest of the sentence, such as `never fires`. */
   message: z.string(),
+  /** Present if it is about guessed values, rather than about something that is left out. */
+  isGuess: z.literal(true).optional(),
 });
 
 export type PlanWarning = z.output<typeof warning>;

@@ -63,7 +63,7 @@ async function planBound(
   const own = { ...statement, sql: text.sql, types, samples };
   const plans = await planPrepared(session, own, at, true);
   await session.must('ROLLBACK TO histograms; RELEASE histograms');
-  if (guesses !== '') session.warn(at, -1, 'guessed parameter values', guesses);
+  if (guesses !== '') session.warnOfGuess(at, -1, guesses);
   return plans && { ...plans, parameters: [...draws] };
 }
 

@@ -42,7 +42,15 @@ export class PlanningSession {
    * "the trigger audit" and "never fires". `offset` is as for errors.
    */
   warn(at: PlanWarning['at'], offset: number, subject: string, message: string): void {
-    const warning = { at, offset, subject, message };
+    this.record({ at, offset, subject, message });
+  }
+
+  /** Records that values for the parameters of a statement were guessed, and how. */
+  warnOfGuess(at: PlanWarning['at'], offset: number, message: string): void {
+    this.record({ at, offset, subject: 'guessed parameter values', message, isGuess: true });
+  }
+
+  private record(warning: PlanWarning): void {
     const text = JSON.stringify(warning);
     if (!this.warnings.some((each) => JSON.stringify(each) === text)) this.warnings.push(warning);
   }

@@ -4,6 +4,7 @@ import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
+import { matchField } from '../../run/match-warnings.ts';
 import { backgroundWarnings } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { coverageOf, isWithinNoise } from '../confirmation.ts';
@@ -13,6 +14,7 @@ import { isDevice } from '../utilization.ts';
 import type { Confirmed } from './confirm.ts';
 import { bracketOf, isPlateau } from './next-loads.ts';
 import { checksIn, type Judged, limitingResults } from './probe.ts';
+import { rangeField } from './range.ts';
 import type { CapacityConfirmation, CapacityOutcome, Probe, VariantCapacity } from './result.ts';
 import type { Explored } from './search.ts';
 
@@ -57,6 +59,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     outcome: outcomeOf(capacity, next, isFlat),
     today: plain(today),
     capacity: capacity && plain(capacity),
+    ...((next || isFlat) && rangeField(capacity, limit)),
     next: next && plain(next),
     headroom: capacity && headroomOf(failed ? null : found, capacity, today, isClosed),
     resolution: capacity && next && next.factor / capacity.factor - 1,
@@ -74,6 +77,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
         ({ code, text }) => !known.has(text) && code !== 'before-checkpoint',
       ),
     ]),
+    ...matchField(run.scenario),
     confidence: limit.trial.result.confidence ?? [],
   };
 }

@@ -1,4 +1,5 @@
 /** The result of a capacity search. It is plain data, and `pgherd capacity --json` prints it. */
+import type { Matched } from '../../measure/match.ts';
 import type { ComparisonResult, Confidence } from '../../measure/result.ts';
 import type { Warned } from '../../measure/warnings.ts';
 import type { Changes } from '../simulator.ts';
@@ -73,7 +74,7 @@ export interface CapacityConfirmation {
   readonly unconfirmedLoad: number;
 }
 
-export interface VariantCapacity extends Readonly<Warned> {
+export interface VariantCapacity extends Readonly<Warned>, Readonly<Matched> {
   readonly variant: string;
   readonly seed: number;
   /** `closed` if no client group has a rate, so that load is a number of sessions. */
@@ -86,6 +87,11 @@ export interface VariantCapacity extends Readonly<Warned> {
   /** The scenario's own load, at that peak. */
   readonly today: Probe;
   readonly capacity: Probe | null;
+  /**
+   * The real capacity within the model's error, in transactions per second. Present if the scenario
+   * has a good or fair match and CPU is the limit.
+   */
+  readonly range?: { readonly low: number; readonly high: number };
   /** The lowest load that failed; null for `plateau` and `at least`. */
   readonly next: Probe | null;
   /** Capacity as a multiple of today's load; of today's throughput in a closed loop. */

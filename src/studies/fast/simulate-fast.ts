@@ -12,6 +12,7 @@ import type { ComparisonResult, InvariantResult, RunResult } from '../../measure
 import { busiestResource } from '../../measure/utilization/busiest.ts';
 import { codedWarnings, warningFields } from '../../measure/warnings.ts';
 import { refusalsOf } from '../../run/build/refusals.ts';
+import { matchField, matchWarnings } from '../../run/match-warnings.ts';
 import { simulateAlone, withReferences } from '../../run/simulate.ts';
 import { claimsOf, judge, type Refused, undecided, verdictOf } from '../../run/verdict.ts';
 import { type Comparison, hasReferences, metricsOf } from '../../scenario/checks/expression.ts';
@@ -166,7 +167,12 @@ function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunRe
     ...checks,
     claims: claimsOf(run, checks.observe, (each) => judge(each, metrics)),
     invariants,
-    ...warningFields([...run.warnings.map(resultWarning), ...caveats(scenario, parts, drained)]),
+    ...warningFields([
+      ...matchWarnings(scenario),
+      ...run.warnings.map(resultWarning),
+      ...caveats(scenario, parts, drained),
+    ]),
+    ...matchField(scenario),
     ...(confidence && { confidence }),
     bill,
     series: Object.fromEntries(mapValues(series, ({ value }) => value)),

@@ -82,7 +82,7 @@ function diskDays({ current }: Plan, { choice, run }: Candidate): number {
 
 /** Returns the factor by which a real CPU may be slower than the simulated one. */
 export function cpuSlowdown({ current }: Plan, run: Run): number {
-  return errorOf(machineOf(run, current.primary.name)).high;
+  return errorOf(machineOf(run, current.primary.name), run.scenario.measured).high;
 }
 
 /** Returns the baseline of a burstable instance type, and the reason that would justify it. */

@@ -1,5 +1,7 @@
 /** The result of a search for the cheapest configuration. It is plain data, as in `--json`. */
+
 import type { ErrorRange } from '../../measure/error-ranges.ts';
+import type { Matched } from '../../measure/match.ts';
 import type { BillItem, ComparisonResult } from '../../measure/result.ts';
 import type { Warned } from '../../measure/warnings.ts';
 
@@ -169,7 +171,7 @@ export interface Requirement {
   readonly isAboutFailure: boolean;
 }
 
-export interface Sizing extends Readonly<Warned> {
+export interface Sizing extends Readonly<Warned>, Readonly<Matched> {
   readonly scenario: string;
   readonly variant: string;
   readonly seed: number;
@@ -179,7 +181,7 @@ export interface Sizing extends Readonly<Warned> {
   readonly current: LoadFigures;
   /** The cheapest candidate that meets the requirements. */
   readonly winner: Winner | null;
-  /** It may be the same candidate as `winner`. Null if no candidate has such a margin. */
+  /** It may be `winner` too. Null if no candidate has such a margin, or the match is poor. */
   readonly recommended: Recommendation | null;
   /** Without a winner: the simulated candidate that came closest. */
   readonly nearestMiss: SizedCandidate | null;

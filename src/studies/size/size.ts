@@ -1,6 +1,9 @@
 /** Finds the cheapest configuration that meets a scenario's `slo`, and the one to recommend. */
+
 import { toSeconds } from '../../kernel/time.ts';
-import { warningFields } from '../../measure/warnings.ts';
+import { isPoorMatch } from '../../measure/match.ts';
+import { warningFields, withFirstWarnings } from '../../measure/warnings.ts';
+import { matchField, matchWarnings } from '../../run/match-warnings.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Simulator } from '../simulator.ts';
 import { type Candidate, candidatesOf } from './candidate.ts';
@@ -58,6 +61,7 @@ export async function findSize(
     if (miss) await trials.runFailures([trials.candidates[sized.indexOf(miss)]!]);
     return resultOf(run, trials, null);
   }
+  if (isPoorMatch(matchField(run.scenario))) return resultOf(run, trials, null);
   const advice = await recommend(trials);
   const lead = advice.candidate ?? cheapestOf(trials)!;
   await sampleFrontier(trials, lead);
@@ -70,7 +74,7 @@ async function resultOf(
   advice: Advice | null,
 ): Promise<Sizing> {
   const { plan, isExhaustive } = trials;
-  const best = advice ? cheapestOf(trials) : undefined;
+  const best = cheapestOf(trials);
   const candidates = trials.candidates.map((each) => sizedCandidate(trials, each, each === best));
   const sizedOf = (each: Candidate) => candidates[trials.candidates.indexOf(each)]!;
   const describe = (each: Candidate) => winnerOf(trials, each, sizedOf(each), scenario.name);
@@ -116,10 +120,14 @@ async function resultOf(
       confirmation: toSeconds((lead?.confirmed?.[0]?.run ?? plan.whole).scenario.duration),
     },
     failure: plan.hasFaults ? 'the scenario’s faults' : STANDARD_FAILURE,
-    ...warningFields([
-      ...searchWarnings(plan, candidates),
-      ...(winner ? adviceWarnings(plan, advice!, winner) : []),
-      ...(lead ? winnerWarnings(plan, recommended ?? winner!, lead) : []),
-    ]),
+    ...matchField(scenario),
+    ...withFirstWarnings(
+      matchWarnings((lead?.run ?? plan.whole).scenario),
+      warningFields([
+        ...searchWarnings(plan, candidates),
+        ...(winner && advice ? adviceWarnings(plan, advice, winner) : []),
+        ...(lead ? winnerWarnings(plan, recommended ?? winner!, lead) : []),
+      ]),
+    ),
   };
 }

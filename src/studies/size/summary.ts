@@ -123,7 +123,7 @@ export async function winnerOf(
     bill: result.bill ?? [],
     busiest: busiest ? { resource: busiest.name, utilization: busiest.utilization } : null,
     data: { bytes, bytesPerDay, daysUntilFull: daysUntilFull(current, choice, machine) },
-    cpuError: errorOf(machine),
+    cpuError: errorOf(machine, run.scenario.measured),
     confirmation: candidate.confirmation!,
     scenario: winnerScenario(whole.ok ? whole.run : run, result, name, sized.label),
   };

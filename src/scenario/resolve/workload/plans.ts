@@ -6,7 +6,7 @@
 import type { PostgresSettings } from '../../../postgres/guc/settings.ts';
 import type { CommandText } from '../../../sql/compile/partitions/commands.ts';
 import { planningMoment } from '../../../sql/compile/planning-clock.ts';
-import type { ReadScript } from '../../../sql/compile/reader.ts';
+import { type ReadScript, readScript } from '../../../sql/compile/reader.ts';
 import {
   errorText,
   MOST_SCHEMA_CHARACTERS,
@@ -25,6 +25,7 @@ import { type PlannedStatement, placeInScript } from '../../../sql/compile/state
 import type { Facts } from '../../../sql/compile/tables/facts.ts';
 import { plainName, sqlName } from '../../../sql/compile/tables/names.ts';
 import { quoted } from '../../../sql/compile/tables/statistics.ts';
+import { nameAbove } from '../../../sql/script/statement-names.ts';
 import { formatMoment, type Moment } from '../../../workload/calendar.ts';
 import type { Scenario } from '../../model.ts';
 import type { Finding, Path } from '../../problem.ts';
@@ -64,6 +65,17 @@ export function explainedStatements({ workload }: Scenario) {
     [...statements.values()].map(({ sql }) => ({ transaction, sql })),
   );
   return all.map((each, number) => ({ ...each, ...plans.statements[number]! }));
+}
+
+/** Returns the name of each statement of `explainedStatements`, or null if it has none. */
+export function plannedNames({ workload }: Scenario): (string | null)[] {
+  const predefined = predefinedOf(workload);
+  const all = scriptsOf(workload.transactions);
+  return plannedScripts(all, workload.schema !== null, predefined).flatMap(({ text }) =>
+    [...readScript(text, predefined).statements.values()].map(({ offset }) =>
+      nameAbove(text, offset),
+    ),
+  );
 }
 
 /** Returns Postgres's answer, or null if there is nothing to plan, no planner, or an error. */
@@ -159,6 +171,11 @@ function areRight(context: Context, scripts: ReadonlyMap<string, ReadScript>): b
 function scriptPath({ file }: Context, name: string): Path {
   const path = ['workload', 'transactions', name];
   return typeof file.workload.transactions?.[name] === 'string' ? path : [...path, 'script'];
+}
+
+function scriptText({ file }: Context, name: string): string {
+  const given = file.workload.transactions?.[name];
+  return (typeof given === 'string' ? given : given?.script) ?? '';
 }
 
 function requestOf(
@@ -308,7 +325,7 @@ function reportError(
 /** Reports a warning of the planner at its position in the scenario. */
 function warn(
   context: Context,
-  { at, offset, subject: what, message }: PlanWarning,
+  { at, offset, subject: what, message, isGuess }: PlanWarning,
   scripts: ReadonlyMap<string, ReadScript>,
 ): void {
   const { findings } = context;
@@ -319,6 +336,7 @@ function warn(
     findings.warning('approximated-sql', scriptPath(context, name), message, {
       what,
       offset: inScript,
+      ...(isGuess && { guessedFor: [nameAbove(scriptText(context, name), statement.offset)] }),
     });
   } else if (written !== null) {
     findings.warning('guessed-statistics', written, message, { what, atKey: true });

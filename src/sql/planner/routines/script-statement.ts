@@ -98,7 +98,7 @@ async function planCall(
   );
   if (open > 0) {
     const message = 'the arguments are drawn from the columns that they meet in the procedure';
-    planner.warn({ ...origin, subject: 'guessed parameter values' }, message);
+    planner.session.warnOfGuess(origin.at, origin.offset, message);
   }
   const given = argumentsOf(planner, index, draws);
   const builder = statementBuilder(planner, { arguments: given, depth: 0, origin });

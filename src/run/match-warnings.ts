@@ -1,0 +1,58 @@
+/** Warns if a scenario with a server's measurements does not reproduce that server. */
+import { formatPercent } from '../kernel/format.ts';
+import type { Match, Matched } from '../measure/match.ts';
+import { type Warning, warnIf } from '../measure/warnings.ts';
+import type { Scenario } from '../scenario/model.ts';
+import { cpuRelation } from './confidence.ts';
+
+const MOST_REASONS = 2;
+/** A smaller share of the execution time in other databases is not worth a warning. */
+const LEAST_OTHER_SHARE = 0.01;
+
+const NOT_FITTED =
+  'the scenario has measurements, but was never fitted to them, so its figures may be far off; ' +
+  'run `pgherd fit` on it. `pgherd verify` compares its statements with the server’s';
+
+const UNKNOWN_CPU =
+  'the speed of the measured server’s CPU is unknown, so figures for an instance type keep the ' +
+  'wide error range; give the server’s type as measured.instance and run `pgherd fit`';
+
+/** Returns the `match` field of a result for this scenario. */
+export function matchField({ measured }: Scenario): Matched {
+  return measured ? { match: measured.match } : {};
+}
+
+export function matchWarnings({ measured, servers, hosts }: Scenario): Warning[] {
+  if (measured === undefined) return [];
+  const { match, otherDatabases: share } = measured;
+  const isCpuUnknown = [...servers.values()].some(
+    ({ host }) => cpuRelation(hosts.get(host)!.machine, measured) === 'unknown',
+  );
+  return [
+    ...(match ? verdictWarnings(match) : [{ code: 'unverified', text: NOT_FITTED } as const]),
+    ...warnIf(
+      share >= LEAST_OTHER_SHARE,
+      { code: 'other-databases', share },
+      `other databases have ${formatPercent(share)} of the server’s execution time and are not ` +
+        'in the scenario, so a server that also hosts them has less capacity; add their load or ' +
+        'allow for it',
+    ),
+    ...warnIf(
+      match && isCpuUnknown,
+      { code: 'assumed-value', subject: 'measured.instance' },
+      UNKNOWN_CPU,
+    ),
+  ];
+}
+
+function verdictWarnings({ verdict, reasons }: Match): Warning[] {
+  if (verdict === 'good') return [];
+  const finding =
+    verdict === 'poor'
+      ? 'the scenario does not match its server, so its figures are unreliable'
+      : 'the scenario matches its server only roughly';
+  const text =
+    `${finding}: ${reasons.slice(0, MOST_REASONS).join(', and ')}. \`pgherd verify\` shows the ` +
+    'statements that differ; correct them and run `pgherd fit`';
+  return [{ code: 'inexact-match', verdict, text }];
+}

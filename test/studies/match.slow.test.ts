@@ -1,0 +1,223 @@
+/** The quality of an imported scenario's match in `run`, `capacity` and `size`. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { EXTRAPOLATION_FACTOR } from '../../src/measure/error-ranges.ts';
+import { errorOf } from '../../src/run/confidence.ts';
+import { findSize } from '../../src/studies/size/size.ts';
+import { pgherdInProcess } from '../helpers/in-process.ts';
+import { loaded, stubSimulator } from './size-stub.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'pgherd-match-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** The server took 100 ms of every second and 20% of its CPU; the model takes `ratio` times that. */
+const measured = (ratio, more = {}) => ({
+  instance: 'm7g.large',
+  cores: 2,
+  cpu_utilization: '20%',
+  totals: { execution_time: '100ms' },
+  model: { execution_time: `${100 * ratio}ms`, busy_cores: 0.4 * ratio, overlap: '95%' },
+  ...more,
+});
+
+const scenario = (section, more = {}) =>
+  JSON.stringify({
+    duration: '2s',
+    warmup: '500ms',
+    hardware: { db: { instance: 'm7g.large', speed: 0.01 } },
+    servers: { pg1: {} },
+    workload: {
+      pgbench: { scale: 1 },
+      clients: { app: { count: 8, rate: '20/s', run: 'select-only', connect: 'pg1' } },
+    },
+    slo: ['latency.p99 < 500ms'],
+    size: { instances: ['m7g.large'], disks: ['gp3'] },
+    measured: section,
+    ...more,
+  });
+
+let files = 0;
+async function pgherd(command, text, ...words) {
+  const file = join(folder, `shop${files++}.yaml`);
+  writeFileSync(file, text);
+  const outputs = ['--json', `${file}.json`, '--html', `${file}.html`];
+  const hasOutputs = !['check', 'explain'].includes(command);
+  const done = await pgherdInProcess([command, file, ...(hasOutputs ? outputs : []), ...words]);
+  const read = (ending) => (hasOutputs ? readFileSync(`${file}.${ending}`, 'utf8') : 'null');
+  const out = done.out.replace(/\s+/g, ' ');
+  return { ...done, out, json: JSON.parse(read('json')), page: read('html') };
+}
+
+const codesOf = ({ codedWarnings = [] }) => codedWarnings.map(({ code }) => code);
+const capacity = (text, ...words) =>
+  pgherd('capacity', text, '--no-confirm', '--transactions', '300', ...words);
+
+describe('the error range', () => {
+  function rangeOn(db, section) {
+    const { hosts, measured } = loaded(scenario(section, { hardware: { db } })).scenario;
+    return errorOf([...hosts.values()][0].machine, measured);
+  }
+  const unnamed = { instance: undefined };
+
+  test.each([
+    ['another size', { instance: 'm7g.4xlarge' }, {}],
+    ['the same family on RDS', { instance: 'm7g.large' }, { instance: 'db.m7g.large' }],
+    ['a CPU that neither names', { cores: 2 }, unnamed],
+  ])('on %s is the match and the extrapolation', (_, db, more) => {
+    const { low, high, basis } = rangeOn(db, measured(0.8, more));
+    expect(basis).toBe('measured-cpu');
+    expect(high).toBeCloseTo(EXTRAPOLATION_FACTOR / 0.8, 1);
+    expect(low * high).toBeCloseTo(1, 1);
+  });
+
+  test.each([
+    ['another family', { instance: 'm7i.large' }, {}],
+    ['an instance, if the measured CPU is unknown', { instance: 'm7g.large' }, unnamed],
+    ['far more cores', { instance: 'm7g.16xlarge' }, {}],
+  ])('on %s widens the range of default costs', (_, db, more) => {
+    const [fitted, plain] = [rangeOn(db, measured(0.8, more)), rangeOn(db, undefined)];
+    expect(fitted.high).toBeCloseTo(plain.high / 0.8, 1);
+    expect(fitted.low).toBeCloseTo(plain.low * 0.8, 2);
+  });
+
+  test('of a scenario that was never fitted is that of default costs', () => {
+    const db = { instance: 'm7g.large' };
+    expect(rangeOn(db, measured(1, { model: undefined }))).toEqual(rangeOn(db, undefined));
+  });
+});
+
+describe('run', () => {
+  test.each([
+    ['good', measured(1.05), []],
+    ['fair', measured(1.3), ['inexact-match']],
+    ['poor', measured(3), ['inexact-match']],
+    ['unknown', measured(1, { model: undefined }), ['unverified']],
+    ['good', measured(1, { other_databases: '10%' }), ['other-databases']],
+    ['good', measured(1, { instance: undefined }), ['assumed-value']],
+  ])('states a match that is %s (case %#)', async (verdict, section, codes) => {
+    const { status, out, page, json } = await pgherd('run', scenario(section));
+    for (const text of [out, page]) expect(text).toContain(`Match with the server: ${verdict}`);
+    expect(json.runs[0].match === null ? 'unknown' : json.runs[0].match.verdict).toBe(verdict);
+    expect(codesOf(json.runs[0])).toEqual(codes);
+    expect(status).toBe(0);
+  });
+
+  test('says nothing of a match without measurements, unless the file is an import', async () => {
+    const plain = await pgherd('run', scenario(undefined));
+    expect(plain.json.runs[0]).not.toHaveProperty('match');
+    expect(codesOf(plain.json.runs[0])).toEqual([]);
+    const imported = `# Written by \`pgherd import\`.\n${scenario(undefined)}`;
+    const [ran, found] = [await pgherd('run', imported), await capacity(imported)];
+    expect(codesOf(ran.json.runs[0])).toEqual(['unverified']);
+    expect(codesOf(found.json.variants[0])).toContain('unverified');
+    expect([ran.status, found.status]).toEqual([0, 0]);
+  });
+
+  test('explain states the match', async () => {
+    expect((await pgherd('explain', scenario(measured(1.3)))).out).toContain('server: fair');
+  });
+});
+
+describe('capacity', () => {
+  test('gives a range of loads if CPU is the limit, and names other databases', async () => {
+    const { status, out, json } = await capacity(
+      scenario(measured(0.8, { other_databases: '20%' })),
+    );
+    const [found] = json.variants;
+    expect(found.bottleneck.kind).toBe('cpu');
+    expect(found.capacity.load / found.range.low).toBeCloseTo(EXTRAPOLATION_FACTOR / 0.8, 1);
+    expect(found.range.high / found.capacity.load).toBeCloseTo(EXTRAPOLATION_FACTOR / 0.8, 1);
+    expect(out).toMatch(/or \d+ to \d+ tps within/);
+    expect(found.codedWarnings).toContainEqual(
+      expect.objectContaining({ code: 'other-databases', share: 0.2 }),
+    );
+    expect(status).toBe(0);
+  });
+
+  test('is inconclusive with a poor match, unless a check fails', async () => {
+    const { status, out, page, json } = await capacity(scenario(measured(3)));
+    expect(out).toMatch(/^shop\d+: The scenario does not match its server/);
+    for (const text of [out, page]) expect(text).not.toContain('Capacity is');
+    expect(json.variants[0].match.verdict).toBe('poor');
+    expect(status).toBe(3);
+    expect((await capacity(scenario(measured(3)), '--slo', 'latency.p99 < 1us')).status).toBe(1);
+  });
+});
+
+describe('size', () => {
+  test('recommends what passes at the bad end of the widened range', async () => {
+    const hardware = { db: { instance: 'm7g.large' } };
+    const size = { instances: ['m7g.large', 'm7g.xlarge'], disks: ['gp3'] };
+    const { speed } = loaded(scenario(undefined, { hardware })).scenario.hardware.get('db');
+    // Two cores are busy enough to carry a CPU that is slower by the extrapolation and 15% more.
+    const busy = 1 / (1.15 * EXTRAPOLATION_FACTOR);
+    const { simulator } = stubSimulator({ demands: { app: (busy * 2 * speed) / 20 } });
+    const sized = (ratio) => {
+      const text = scenario(measured(ratio), { hardware, size, slo: ['latency.p99 < 2s'] });
+      return findSize(loaded(text), simulator);
+    };
+    const [exact, rough] = [await sized(1), await sized(0.7)];
+    expect(exact.recommended.choice.instance).toBe('m7g.large');
+    expect(rough.winner.choice.instance).toBe('m7g.large');
+    expect(rough.recommended.choice.instance).toBe('m7g.xlarge');
+    expect(codesOf(rough)).toContain('inexact-match');
+  });
+
+  test('recommends and writes nothing with a poor match', async () => {
+    const file = join(folder, 'sized.yaml');
+    const text = scenario(measured(1, { other_databases: '86%' }));
+    const { status, out, page, json } = await pgherd('size', text, '--out', file);
+    expect(json).toMatchObject({ match: { verdict: 'poor' }, recommended: null, written: null });
+    expect(json.winner.choice.instance).toBe('m7g.large');
+    expect(codesOf(json).filter((code) => code === 'other-databases')).toHaveLength(1);
+    for (const shown of [out, page]) {
+      expect(shown).toContain('nothing is recommended');
+      expect(shown).toContain('other databases have 86%');
+      expect(shown).not.toContain('★');
+    }
+    expect([status, existsSync(file)]).toEqual([3, false]);
+  });
+});
+
+describe('guessed parameter values', () => {
+  const select = (column) => `SELECT * FROM notes WHERE ${column} > $1 LIMIT 5;`;
+  const workload = {
+    schema: 'CREATE UNLOGGED TABLE notes (id int PRIMARY KEY, a int, b int, c int);',
+    statistics: { notes: { rows: 1000 } },
+    transactions: {
+      read: `-- name: heavy\n${select('a')}\n-- name: light\n${select('b')}\n${select('c')}`,
+      write: '-- name: edit\nUPDATE notes SET a = 1 WHERE id = 1;',
+    },
+    clients: { app: { count: 1, rate: '5/s', run: { read: 1, write: 1 }, connect: 'pg1' } },
+  };
+  const statements = {
+    heavy: { calls: '10/s', execution_time: '9.9ms' },
+    light: { calls: '10/s', execution_time: '0.1ms' },
+    edit: { calls: '1/s', execution_time: '0.1ms' },
+  };
+  const withMatch = (ratio) => scenario(measured(ratio, { statements }), { workload });
+
+  test.each([
+    ['of fitted statements', 1.3, 2],
+    ['of statements with little time, if the match is poor', 3, 1],
+  ])(
+    '%s are counted in one warning',
+    async (_, ratio, count) => {
+      const { codedWarnings } = (await pgherd('run', withMatch(ratio))).json.runs[0];
+      const about = (words) => codedWarnings.filter(({ text }) => text.includes(words));
+      expect(codedWarnings.filter(({ code }) => code === 'minor-guesses')).toMatchObject([
+        { count },
+      ]);
+      expect(about('guessed parameter values')).toHaveLength(3 - count);
+      expect(about('unlogged')).not.toEqual([]);
+    },
+    120_000,
+  );
+
+  test('are all listed by check', async () => {
+    const { err } = await pgherd('check', withMatch(1), '--no-estimate');
+    expect(err.match(/guessed parameter values/g)).toHaveLength(3);
+  }, 120_000);
+});
