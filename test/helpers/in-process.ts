@@ -18,10 +18,12 @@ export async function pgherdInProcess(words: readonly string[], scenarios = BUND
     version: '0',
     model,
     async execute({ source, set, tasks }) {
-      const loaded = await model.load(source, set);
-      if (!loaded.ok) throw new Error(`${source.file} is invalid`);
+      const shared = await model.load(source, set);
       const outcomes: TaskOutcome[] = [];
       for (const task of tasks) {
+        // A search's candidate has a scenario of its own.
+        const loaded = task.text ? await model.load({ ...source, text: task.text }, []) : shared;
+        if (!loaded.ok) throw new Error(`${source.file} is invalid`);
         const run = loaded.scenario.runs[task.run]!;
         simulated.push(`${loaded.scenario.name} ${run.variant}`);
         outcomes.push(await perform(run, task, null, () => {}));

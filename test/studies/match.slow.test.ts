@@ -12,7 +12,7 @@ import { loaded, stubSimulator } from './size-stub.ts';
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-match-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The server took 100 ms of every second and 20% of its CPU; the model takes `ratio` times that. */
+/** The server took 100 ms a second and 20% of its CPU; the model takes `ratio` times that. */
 const measured = (ratio, more = {}) => ({
   instance: 'm7g.large',
   cores: 2,
@@ -129,7 +129,7 @@ describe('capacity', () => {
     expect(found.bottleneck.kind).toBe('cpu');
     expect(found.capacity.load / found.range.low).toBeCloseTo(EXTRAPOLATION_FACTOR / 0.8, 1);
     expect(found.range.high / found.capacity.load).toBeCloseTo(EXTRAPOLATION_FACTOR / 0.8, 1);
-    expect(out).toMatch(/or \d+ to \d+ tps within/);
+    expect(out).toMatch(/or [\d.]+ to [\d.]+ tps within/);
     expect(found.codedWarnings).toContainEqual(
       expect.objectContaining({ code: 'other-databases', share: 0.2 }),
     );

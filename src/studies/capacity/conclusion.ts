@@ -4,7 +4,7 @@ import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
-import { matchField } from '../../run/match-warnings.ts';
+import { matchField, matchWarnings } from '../../run/match-warnings.ts';
 import { backgroundWarnings } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { coverageOf, isWithinNoise } from '../confirmation.ts';
@@ -46,7 +46,8 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   const screened = capacity ? peak.nearest(capacity.factor) : shown;
   const start = Object.assign({}, ...peaks.map((each) => each.start));
   const ascending = (probes: readonly Judged[]) => [...probes].sort((a, b) => a.factor - b.factor);
-  const known = backgroundWarnings(run.warnings);
+  const ofMatch = matchWarnings(run.scenario);
+  const known = new Set([...backgroundWarnings(run.warnings), ...ofMatch.map(({ text }) => text)]);
   const judged = passed.find(({ isFullRun }) => isFullRun) ?? screened;
   const deciding = [shown, ...passed, ...repeated, ...(capacity ? others : [])];
   const confirmation = passed.length > 0 ? confirmationOf(confirmed!, found!) : null;
@@ -69,6 +70,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     confirmation,
     probes: [...peaks.map((each) => each.windows), all].flatMap(ascending).map(plain),
     ...warningFields([
+      ...ofMatch,
       ...warnIf('start.burst_credits' in start, { code: 'assumed-value' }, CREDITS_EMPTIED),
       ...(capacity ? confirmationWarnings(confirmation, confirmed?.isWholeSkipped) : []),
       ...ownWarnings(run, limit, isClosed, confirmation),

@@ -85,7 +85,8 @@ export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warn
       { code: 'thin-margin', cpu: winner.load!.cpu },
       'no candidate has a safe margin, so a real server may miss the requirements ' +
         `${conditionsText(winner.cpuError.high, 0)}, which is within the model’s error. List ` +
-        'larger hardware under `size`, relax `slo`, or run `pgherd calibrate`',
+        'larger hardware under `size`, relax `slo`, or ' +
+        (winner.cpuError.matchFactor ? 'improve the match' : 'run `pgherd calibrate`'),
     ),
     ...warnIf(
       advice.candidate && advice.growth.days < days,
