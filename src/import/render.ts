@@ -56,8 +56,9 @@ function layOut(draft: Draft, map: YAMLMap, path: DraftPath): boolean {
 
       const isBlock = here.length <= 2 && ALWAYS_BLOCK.includes(here.at(-1)!);
       const room = draft.commentAt(here) ? draft.commentAt(here)!.length : 0;
+      const isNumbers = /^\[[\d.,e-]+\]$/.test(json);
       value.flow =
-        json.replaceAll('"', '').length + 2 * here.length + room <= FLOW_WIDTH &&
+        (isNumbers || json.replaceAll('"', '').length + 2 * here.length + room <= FLOW_WIDTH) &&
         !isBlock &&
         !isCommented &&
         !json.includes('\\n');

@@ -1,6 +1,7 @@
 /** Builds `workload.statistics`: row counts of all tables, column figures of those in use. */
 
 import { rounded, significant } from '../kernel/format.ts';
+import { ValueShares } from '../sql/compile/tables/value-shares.ts';
 import type { DraftMap } from './draft.ts';
 import type { SchemaOutline, TableOutline } from './table-outline.ts';
 import {
@@ -57,7 +58,7 @@ export function statisticsOf(
     if (isUsed && partitions.has(table)) partitioned.push(key);
     const columns = [...(isUsed ? figures.columns : [])]
       .filter(([name]) => table.columns.has(name))
-      .map(([name, column]) => [name, columnEntry(table, name, column, words)] as const)
+      .map(([name, column]) => [name, columnEntry(table, name, column, words, figures.rows)] as const)
       .filter(([, entry]) => Object.keys(entry).length > 0);
     const more = columns.length > 0 ? { columns: Object.fromEntries(columns) } : {};
     const toast = [own, ...(partitions.get(table) ?? [])].reduce(
@@ -98,7 +99,7 @@ function merged(own: TableFigures | undefined, partitions: readonly TableFigures
   if (own !== undefined && own.columns.size > 0) return { rows, columns: own.columns };
   const [largest] = [...partitions].sort((a, b) => (b.rows ?? 0) - (a.rows ?? 0));
   const columns = [...(largest?.columns ?? [])].map(([name, column]): [string, ColumnFigures] => {
-    return [name, { ...column, distinct: null }];
+    return [name, { ...column, distinct: null, frequencies: null }];
   });
   return { rows, columns: new Map(columns) };
 }
@@ -107,9 +108,11 @@ function merged(own: TableFigures | undefined, partitions: readonly TableFigures
 function columnEntry(
   table: TableOutline,
   name: string,
-  { distinct, width, nullFraction, correlation }: ColumnFigures,
+  figures: ColumnFigures,
   words: ReadonlySet<string>,
+  rows: number | null,
 ): DraftMap {
+  const { distinct, width, nullFraction, correlation } = figures;
   const isKey = table.primaryKey.length === 1 && table.primaryKey[0] === name;
   const isIndexed = table.indexed.has(name);
   const isSearched = isIndexed || words.has(name.toLowerCase());
@@ -120,5 +123,31 @@ function columnEntry(
   if (width && !FIXED_WIDTH.test(table.columns.get(name)!)) entry['width'] = width;
   if (nullFraction !== null && nullFraction >= 0.005) entry['null_fraction'] = short(nullFraction);
   if (correlation !== null && isIndexed) entry['correlation'] = rounded(correlation, 2) || 0;
+  const frequencies = isSearched && !isKey ? notableFrequencies(figures, rows ?? GUESSED_ROWS) : [];
+  if (frequencies.length > 0) entry['frequencies'] = frequencies.map(short);
   return entry;
+}
+
+/** Skew matters if a row's value has this many times the rows that it would have without skew. */
+const NOTABLE_SKEW = 1.25;
+/** The frequencies that are written, unless more are needed to keep `KEPT_SKEW` of the skew. */
+const USUAL_FREQUENCIES = 20;
+const KEPT_SKEW = 0.9;
+
+/** Returns the highest frequencies of a column, or none if its values are about equally frequent. */
+function notableFrequencies(figures: ColumnFigures, rows: number): readonly number[] {
+  const { distinct, nullFraction } = figures;
+  const all = figures.frequencies ?? [];
+  if (!distinct || all.length === 0) return [];
+  const count = distinct < 0 ? -distinct * rows : distinct;
+  // The sum of the squared frequencies, which is the mean share of the rows that a row's value has.
+  const squares = (length: number) => {
+    const shares = new ValueShares(count, { frequencies: all.slice(0, length), nullFraction });
+    return shares.meanShare(shares.frequent.map((share) => share / shares.total));
+  };
+  const whole = squares(all.length);
+  if (!(whole >= NOTABLE_SKEW * squares(0))) return [];
+  let length = USUAL_FREQUENCIES;
+  while (length < all.length && squares(length) < KEPT_SKEW * whole) length++;
+  return all.slice(0, length);
 }

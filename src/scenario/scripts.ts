@@ -57,6 +57,7 @@ function parseScripts(scenario: Scenario, asTrees: boolean): ReadonlyMap<string,
     now,
     managersOf(partitions),
     scenario.workload.layout,
+    scenario.workload.fitted?.parameters,
   );
   return new Map([...read, ...compiled]);
 }

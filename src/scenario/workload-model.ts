@@ -70,6 +70,8 @@ export interface ColumnStatistics {
   /** For GIN indexes: the elements of one value, and the distinct ones in the table. */
   readonly elements?: number;
   readonly distinctElements?: number;
+  /** The shares of the rows that the values 1, 2 ... have, in descending order. */
+  readonly frequencies?: number[];
   readonly nullFraction: number | null;
   readonly correlation: number | null;
   /** The bounds of equal-frequency buckets. */

@@ -64,11 +64,13 @@ export function addRestoredStatistics(workload: ImportedWorkload, node: Node): s
   if (rows !== null && rows >= 0) table.rows ??= Math.round(rows);
   const column = text('attname');
   if (column !== undefined) {
+    const frequencies = text('most_common_freqs')?.slice(1, -1).split(',').map(Number);
     table.columns.set(column, {
       distinct: number('n_distinct'),
       width: number('avg_width'),
       nullFraction: number('null_frac'),
       correlation: number('correlation'),
+      ...(frequencies?.every((share) => share > 0 && share <= 1) && { frequencies }),
     });
   }
   return key;

@@ -23,7 +23,8 @@ const TABLES = `
 
 const COLUMNS = `
   SELECT schemaname AS schema, tablename AS name, attname AS column, n_distinct AS distinct,
-    avg_width AS width, null_frac AS "nullFraction", correlation
+    avg_width AS width, null_frac AS "nullFraction", correlation,
+    most_common_freqs AS frequencies
   FROM pg_stats WHERE schemaname !~ '^pg_' AND schemaname <> 'information_schema'
   ORDER BY inherited DESC`;
 

@@ -74,6 +74,8 @@ export interface IndexNode extends ScanNode {
   readonly reaches: Reaches;
   /** The number of rows expected to pass the filter; null if there is no filter. */
   readonly kept: number | null;
+  /** Multiplies `kept` for the values of one execution. */
+  readonly keptFactor?: (values: PlanValues) => number;
 }
 
 /** A scan of known rows (nodeTidscan.c), numbered across all partitions. */
@@ -103,6 +105,8 @@ export interface BitmapHeapNode extends ScanNode {
   readonly kind: 'bitmap heap';
   readonly bitmap: BitmapNode;
   readonly kept: number | null;
+  /** Multiplies `kept` for the values of one execution. */
+  readonly keptFactor?: (values: PlanValues) => number;
 }
 
 /** The planner's row estimates for a join's output and its two inputs. */

@@ -132,8 +132,9 @@ function rowsByPage({ heap }: Table): (block: number, place: number) => number {
 }
 
 /** The fraction of `found` entries that must pass the filter to leave the expected `kept`. */
-function shareOf(found: number, kept: number | null): number {
-  return kept === null || found === 0 ? 1 : Math.min(1, kept / found);
+function shareOf(run: PlanRunner, found: number, node: IndexNode | BitmapHeapNode): number {
+  if (node.kept === null || found === 0) return 1;
+  return Math.min(1, (node.kept * (node.keptFactor?.(run.plan.values) ?? 1)) / found);
 }
 
 /** This participant's part of a parallel index scan. */
@@ -200,7 +201,7 @@ export function* runIndex(run: PlanRunner, node: IndexNode, sink: Sink): Running
   const table = run.table(node.relation);
   const all = node.reaches(run.slots, run.plan.values);
   const found = all.reduce((sum, { entries }) => sum + entries, 0);
-  const each = rowsTo(run, node, shareOf(found, node.kept), sink);
+  const each = rowsTo(run, node, shareOf(run, found, node), sink);
   for (const access of all) {
     const part = partOf(run, upToNow(table, access), node.isParallel);
     const isClaim = node.claim && !part.skip && (part.isWhole || part.entries > 1);
@@ -227,7 +228,7 @@ export function* runBitmapHeap(run: PlanRunner, node: BitmapHeapNode, sink: Sink
   const { shared } = run;
   const isMine = (_: number, i: number) =>
     !node.isParallel || shared === null || i % shared.participants === shared.participant;
-  const each = rowsTo(run, node, shareOf(rows.length, node.kept), sink);
+  const each = rowsTo(run, node, shareOf(run, rows.length, node), sink);
   const own = rows.filter(isMine);
   return (yield* readBitmapOf(run, table, own, run.account, each)) && !run.isOver;
 }

@@ -57,6 +57,12 @@ const column = section('a column', {
   ),
   distinct_elements: optional(count(1), 'for GIN indexes: distinct elements in the whole table'),
   null_fraction: optional(fraction, 'the share of rows that are null'),
+  frequencies: optional(
+    z.array(fraction).refine((shares) => shares.reduce((a, b) => a + b, 0) <= 1.01, {
+      error: 'adds up to more than 100%; give each value as a share of all rows',
+    }),
+    'the shares of the rows that the most common values have, as most_common_freqs in pg_stats',
+  ),
   most_common: optional(
     z.union([z.array(z.unknown()), z.record(z.string(), fraction)]),
     'the most common values: a list, or a map from each value to its share of the rows',

@@ -22,7 +22,7 @@ import {
 } from './partitions/opened-relations.ts';
 import { pruningOf } from './partitions/pruning.ts';
 import { movesOf, routingOf } from './partitions/routing.ts';
-import { nodesOf, type PlanNode } from './plan.ts';
+import { nodesOf, type PlanNode, selectivityFactorOf } from './plan.ts';
 import { keptPlan, type PlanCacheSettings } from './plan-cache.ts';
 import { haveSameShape, planSourceOf } from './plan-source.ts';
 import type { StatementPlans } from './request.ts';
@@ -387,7 +387,8 @@ class Compiler implements QueryContext {
     const { parameters } = this.statement;
     const { rows: all, before } = table;
     const { bounded } = this;
-    const about = { rows: all, before, estimate: scan['Plan Rows'], bounded };
+    const factor = selectivityFactorOf(scan);
+    const about = { rows: all, before, estimate: scan['Plan Rows'], bounded, factor };
     const reach = reachesOf(index, conditions, parameters, about);
     const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
     const order = scan['Scan Direction'] === 'Backward' && { isBackward: true };

@@ -4,6 +4,7 @@
  * n stands for the n-th value of the column that it meets.
  */
 import { z } from 'zod';
+import type { Random } from '../../kernel/index.ts';
 import { constantOf, type Expression } from '../script/pgbench/expression.ts';
 import type { Environment } from '../script/pgbench/functions.ts';
 import type { Value } from '../script/pgbench/values.ts';
@@ -26,6 +27,12 @@ export const parameterSchema = z.object({
    * Set if the parameter is passed to a routine, whose statements draw it from their own columns.
    */
   isArgument: z.literal(true).optional(),
+  /** Set if the value identifies existing rows, so that `active_share` applies. */
+  isKey: z.literal(true).optional(),
+  /** The probabilities of the values 1, 2 ...; the source's other values share the remainder. */
+  chances: z.array(z.number()).optional(),
+  /** Each value has this many times its usual rows, in this statement alone. */
+  widening: z.number().optional(),
   /** For times: value n is `first + (n - 1) * step` seconds after 1970. */
   clock: z.object({ first: z.number(), step: z.number() }).optional(),
 });
@@ -41,6 +48,29 @@ export interface ParameterFit {
   readonly activeShare: number;
 }
 
+/** Limits a key to the highest `share` of its values. Frequent values keep their probabilities. */
+export function withActiveShare(draw: ParameterDraw, share: number): ParameterDraw {
+  const { source, isKey } = draw;
+  if (!isKey || source.kind !== 'uniform') return draw;
+  const values = Math.max(1, Math.round((source.high - source.low + 1) * share));
+  return { ...draw, source: { ...source, low: source.high - values + 1 } };
+}
+
+/** Draws a value: one of the first by its probability in `chances`, or else any other in range. */
+export function drawValue(
+  { low, high }: { readonly low: number; readonly high: number },
+  chances: readonly number[] | undefined,
+  random: Random,
+): number {
+  if (chances === undefined) return random.integer(low, high);
+  let left = random.uniform();
+  for (let value = 1; value <= chances.length; value++) {
+    left -= chances[value - 1]!;
+    if (left < 0) return Math.min(value, high);
+  }
+  return random.integer(Math.min(high, Math.max(low, chances.length + 1)), high);
+}
+
 export type Parameter = Expression & { readonly draw?: ParameterDraw };
 
 export interface BoundParameters {
@@ -54,9 +84,12 @@ export function bindParameters(
   given: readonly Expression[],
   draws: readonly ParameterDraw[],
 ): BoundParameters {
-  const random = draws.flatMap(({ source }) =>
-    source.kind === 'uniform' && source.low < source.high ? [source] : [],
+  const random = draws.flatMap(({ source, chances }, place) =>
+    source.kind === 'uniform' && (source.low < source.high || chances)
+      ? [{ source, chances, place }]
+      : [],
   );
+  const distances = new Map(random.map(({ place }, i) => [place, random.length - i]));
   const expressionOf = (place: number): Expression => {
     const { source } = draws[place]!;
     if (source.kind === 'script') return given[place]!;
@@ -64,16 +97,16 @@ export function bindParameters(
       const base = expressionOf(source.parameter - 1);
       return { isConstant: false, value: (at) => plus(base.value(at), source.by) };
     }
-    if (!random.includes(source)) return constantOf(BigInt(source.low));
-    const fromEnd = random.length - random.indexOf(source);
+    const fromEnd = distances.get(place);
+    if (fromEnd === undefined) return constantOf(BigInt(source.low));
     return { isConstant: false, value: ({ variables }) => variables[variables.length - fromEnd] };
   };
   return {
     parameters: draws.map((draw, place) => ({ ...expressionOf(place), draw })),
     draw: (environment) => {
       const variables = [...environment.variables];
-      for (const { low, high } of random) {
-        variables.push(BigInt(environment.random.integer(low, high)));
+      for (const { source, chances } of random) {
+        variables.push(BigInt(drawValue(source, chances, environment.random)));
       }
       return { ...environment, variables };
     },

@@ -73,3 +73,8 @@ export function shapeOf(plan: PlanNode): string {
   const named = [kind, Operation, index, Alias].filter((each) => each !== undefined).join('/');
   return `(${named}${below === '' ? '' : ` ${below}`})`;
 }
+
+/** The factor by which `selectivity_factor` has multiplied the rows that an index finds for a match. */
+export function selectivityFactorOf(node: PlanNode): number {
+  return Number(node['Selectivity Factor'] ?? 1);
+}

@@ -10,7 +10,7 @@ import { catalogSchema } from './tables/catalog.ts';
 import { type Facts, factsSchema } from './tables/facts.ts';
 
 /** Raise this whenever the same request would get a different answer. */
-export const PLAN_FORMAT = 4;
+export const PLAN_FORMAT = 5;
 
 /** The longest schema, data included, and the most tables that it may create. */
 export const MOST_SCHEMA_CHARACTERS = 64 * 1024 * 1024;
@@ -26,6 +26,8 @@ export interface StatementRequest {
   readonly samples: readonly (readonly (string | null)[])[];
   /** `$1` to `$open` were written so and have no values; variables are numbered after them. */
   readonly open?: number;
+  /** The open parameters select this many times the usual rows; absent if it is 1. */
+  readonly selectivityFactor?: number;
   /** Set if this is the query of a cursor. */
   readonly isCursor?: true;
 }

@@ -7,6 +7,7 @@ import type { Environment } from '../script/pgbench/functions.ts';
 import { isTrue, type Value } from '../script/pgbench/values.ts';
 import type { Program } from '../script/program.ts';
 import type { Template } from '../script/template.ts';
+import type { ParameterFit } from './parameters.ts';
 import type { StatementRequest } from './request.ts';
 import type { PlannedStatement } from './statements.ts';
 
@@ -15,17 +16,28 @@ const SAMPLES = 3;
 /** The maximum number of script runs, to reach statements inside an \if. */
 const RUNS = 20;
 
-/** Returns one request per statement, in script order. */
+/** Returns one request per statement, in script order. `fits` are by statement name. */
 export function statementRequests(
   program: Program,
   statements: ReadonlyMap<Template, PlannedStatement>,
   name: string,
+  fits: ReadonlyMap<string, ParameterFit> = new Map(),
 ): StatementRequest[] {
+  const names = new Map(
+    program.commands.flatMap((each) =>
+      each.kind === 'statement' ? [[each.template, each.origin.name] as const] : [],
+    ),
+  );
   const samples = sampledValues(program, statements, name, RUNS, SAMPLES);
   return [...statements].map(([template, { sql, parameters, isCursor, open }]) => {
     const seen = samples.get(template) ?? [];
     const types = parameters.map((_, i) => typeOf(seen.map((values) => values[i])));
-    const own = { ...(isCursor && { isCursor }), ...(open !== undefined && { open }) };
+    const selectivityFactor = fits.get(names.get(template) ?? '')?.selectivityFactor ?? 1;
+    const own = {
+      ...(isCursor && { isCursor }),
+      ...(open !== undefined && { open }),
+      ...(open !== undefined && selectivityFactor !== 1 && { selectivityFactor }),
+    };
     return { sql, types, samples: seen.map((values) => values.map(textOf)), ...own };
   });
 }

@@ -6,6 +6,8 @@ import type { Predefined } from '../script/pgbench/variables.ts';
 import { Refusal } from '../script/problem.ts';
 import type { Template } from '../script/template.ts';
 import { templateOf } from './compile.ts';
+import { nameAbove } from '../script/statement-names.ts';
+import { type ParameterFit, withActiveShare } from './parameters.ts';
 import { commandTemplate } from './partitions/commands.ts';
 import { jobTemplate } from './partitions/jobs.ts';
 import type { PartitionManagers } from './partitions/managers.ts';
@@ -47,6 +49,7 @@ export function compileScripts(
   now: Moment | null = null,
   managers: PartitionManagers = new Map(),
   layout: DataLayout | null = null,
+  fits: ReadonlyMap<string, ParameterFit> = new Map(),
 ): ReadonlyMap<string, Parsed> {
   const commands = scripts.flatMap(({ text }) => readScript(text, predefined).commands);
   const world = new PlannedWorld(answer, version, now, commands, managers, layout);
@@ -60,10 +63,13 @@ export function compileScripts(
       text,
       predefined,
       (statement, number) => {
-        const plans = answer.statements[start + number];
+        const stored = answer.statements[start + number];
         const { offset, tokens } = statement;
         const at = { offset, text: tokens[0]!.text };
-        if (plans === undefined) throw new Refusal(at, 'has no stored plan');
+        if (stored === undefined) throw new Refusal(at, 'has no stored plan');
+        const share = fits.get(nameAbove(text, offset) ?? '')?.activeShare ?? 1;
+        const parameters = stored.parameters?.map((draw) => withActiveShare(draw, share));
+        const plans = { ...stored, parameters };
         const source = plannedSource(plans.custom[0] ?? plans.generic, world);
         const own = routines.attach(
           templateOf(statement, plans, world, settings),

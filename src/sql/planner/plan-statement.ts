@@ -10,7 +10,11 @@ import type {
 import { quoted } from '../compile/tables/statistics.ts';
 import { addLimits } from './limits.ts';
 import { type Bound, bind } from './parameters/bind.ts';
-import type { Contents } from './parameters/draws.ts';
+import type { Contents } from './parameters/columns.ts';
+import { literalHistograms } from './parameters/literal-ranges.ts';
+import { scaleEstimates } from './parameters/selectivity.ts';
+import { usesIn } from './parameters/uses.ts';
+import { parseSql } from '../parse/parser.ts';
 import { type Failure, prepare } from './parameters/infer-types.ts';
 import { ownPlan, plansIn } from './routines/explain.ts';
 import type { PlanningSession } from './session.ts';
@@ -36,7 +40,7 @@ export async function planStatement(
   let failure: Failure | null = null;
   if (open === undefined) {
     failure = await asWritten();
-    if (failure === null) return await planPrepared(session, statement, at, false);
+    if (failure === null) return await planAsWritten(session, statement, { ...tables, now }, at);
   }
   const bound = types.length > 0 ? await bind(session, statement, { ...tables, now }) : null;
   if (bound !== null && 'draws' in bound) return await planBound(session, statement, bound, at);
@@ -46,11 +50,40 @@ export async function planStatement(
   return null;
 }
 
+/** Plans a statement that PREPARE has accepted as it is. */
+async function planAsWritten(
+  session: PlanningSession,
+  statement: StatementRequest,
+  contents: Contents,
+  at: At,
+): Promise<RewrittenPlans | null> {
+  const parsed = parseSql(statement.sql);
+  const node = parsed.ok ? parsed.value[0]?.node : undefined;
+  const comparisons = node === undefined ? [] : usesIn(node, contents.catalog).comparisons;
+  const { commands, notes } = await literalHistograms(session, comparisons, contents);
+  if (notes.length > 0) session.warn(at, -1, 'guessed column values', notes.join('; '));
+  return await withStatistics(session, commands, () => planPrepared(session, statement, at, false));
+}
+
+/** Calls `plan` with statistics that hold for one statement only. */
+async function withStatistics<Result>(
+  session: PlanningSession,
+  commands: readonly string[],
+  plan: () => Promise<Result>,
+): Promise<Result> {
+  if (commands.length === 0) return await plan();
+  await session.must('SAVEPOINT histograms');
+  for (const sql of commands) await session.guarded(sql);
+  const result = await plan();
+  await session.must('ROLLBACK TO histograms; RELEASE histograms');
+  return result;
+}
+
 /** Plans a statement whose parameters were given types and values here. */
 async function planBound(
   session: PlanningSession,
   statement: StatementRequest,
-  { text, types, samples, draws, statistics, guesses }: Bound,
+  { text, types, samples, draws, statistics, guesses, match }: Bound,
   at: At,
 ): Promise<RewrittenPlans | null> {
   const failure = await prepare(session, text, types);
@@ -58,11 +91,11 @@ async function planBound(
     session.error(at, failure.offset, failure.error);
     return null;
   }
-  await session.must('SAVEPOINT histograms');
-  for (const sql of statistics) await session.guarded(sql);
   const own = { ...statement, sql: text.sql, types, samples };
-  const plans = await planPrepared(session, own, at, true);
-  await session.must('ROLLBACK TO histograms; RELEASE histograms');
+  const plans = await withStatistics(session, statistics, () => planPrepared(session, own, at, true));
+  if (plans !== null && match !== undefined) {
+    for (const plan of [plans.generic, ...plans.custom]) scaleEstimates(plan, match);
+  }
   if (guesses !== '') session.warnOfGuess(at, -1, guesses);
   return plans && { ...plans, parameters: [...draws] };
 }

@@ -31,6 +31,7 @@ import type { Scenario } from '../../model.ts';
 import type { Finding, Path } from '../../problem.ts';
 import type {
   ColumnStatistics,
+  FittedStatements,
   Partitions,
   TableStatistics,
   TransactionSpec,
@@ -52,6 +53,7 @@ interface Parts {
   readonly partitions: ReadonlyMap<string, Partitions>;
   readonly now: Moment | null;
   readonly layout?: DataLayout | undefined;
+  readonly fitted?: FittedStatements | undefined;
 }
 
 /** Returns each statement of a scenario with its Postgres plan. */
@@ -180,14 +182,14 @@ function scriptText({ file }: Context, name: string): string {
 
 function requestOf(
   schema: string,
-  { statistics, partitions, now: given, layout }: Parts,
+  { statistics, partitions, now: given, fitted, layout }: Parts,
   scripts: ReadonlyMap<string, ReadScript>,
   settings: PostgresSettings,
   version: number,
   migrations: readonly string[] = [],
 ): PlanRequest {
   const statements = [...scripts].flatMap(([name, { parsed, statements }]) =>
-    parsed.ok ? statementRequests(parsed.program, statements, name) : [],
+    parsed.ok ? statementRequests(parsed.program, statements, name, fitted?.parameters) : [],
   );
   const created = [...scripts.values()].flatMap(({ commands }) =>
     commands.filter(({ kind }) => kind === 'create'),

@@ -35,7 +35,7 @@ export function resolveWorkload(context: Context, servers: Servers, hosts: Hosts
   const pgbench = resolvePgbench(context, transactions);
   const layout = context.catalog.layout(context, servers);
   const fitted = resolveFitted(context, transactions);
-  const parts = { transactions, statistics, partitions, now, layout };
+  const parts = { fitted, transactions, statistics, partitions, now, layout };
   const plans = resolvePlans(context, servers, parts);
   if (layout !== undefined) checkDistribution(context, layout, plans?.catalog);
   return {
@@ -176,6 +176,7 @@ function columnStatistics(given: ColumnFile): ColumnStatistics {
     ...(given.stored_width !== undefined && { storedWidth: given.stored_width }),
     ...(given.elements !== undefined && { elements: given.elements }),
     ...(given.distinct_elements !== undefined && { distinctElements: given.distinct_elements }),
+    ...(given.frequencies?.length && { frequencies: given.frequencies.toSorted((a, b) => b - a) }),
     nullFraction: given.null_fraction ?? null,
     correlation: given.correlation ?? null,
     histogram: (given.histogram ?? []).map(String),

@@ -2,9 +2,10 @@
  * Determines which index entries a scan reads for the values of one execution. Equality conditions
  * narrow the index to one key, and a range on the next column narrows it further.
  *
- * A column's distinct values are numbered from 1 in sort order and are equally frequent. A number
- * is its own position; any other value is hashed to one. The planner's estimate gives the number of
- * entries if a range bound is not numeric, or if the condition uses an expression (`lower(name)`)
+ * A column's distinct values are numbered from 1 in sort order and are equally frequent, unless it
+ * has `frequencies`. A number is its own position; any other value is hashed to one. The planner's
+ * estimate gives the number of entries if a range bound is neither numeric nor relative to now,
+ * or if the condition uses an expression (`lower(name)`)
  * or another operator (LIKE). If unconstrained columns precede a compared one, the matching entries
  * are spread over the whole range and the scan skips between them.
  */
@@ -15,7 +16,7 @@ import type { Environment } from '../../script/pgbench/functions.ts';
 import type { Value } from '../../script/pgbench/values.ts';
 import type { Reach, ReachOf } from '../../script/template.ts';
 import { parameterIn } from '../parameters.ts';
-import type { PlannedIndex } from '../tables/planned-tables.ts';
+import type { IndexColumn, PlannedIndex } from '../tables/planned-tables.ts';
 import {
   type Columns,
   type Condition,
@@ -24,6 +25,8 @@ import {
   type Operand,
   operandOf,
 } from './conditions.ts';
+import { ASSUMED_TIME_SPAN, ageOf, isNow, type Seconds } from './timestamps.ts';
+import { relativeSizeOf } from './value-sizes.ts';
 
 /** A range of an index, in fractions of its entries. */
 interface Part {
@@ -31,9 +34,23 @@ interface Part {
   readonly share: number;
 }
 
+interface Bound {
+  readonly operand: Operand;
+  readonly included: boolean;
+  /** For a time before now: the seconds since then. */
+  readonly age: Seconds | null;
+}
+
 interface Bounds {
-  readonly lower: { readonly operand: Operand; readonly included: boolean } | null;
-  readonly upper: { readonly operand: Operand; readonly included: boolean } | null;
+  readonly lower: Bound | null;
+  readonly upper: Bound | null;
+}
+
+/** An index column that is compared for equality. */
+interface Equality extends IndexColumn {
+  readonly operand: Operand;
+  readonly isBounded: boolean;
+  readonly widening: number;
 }
 
 const NOWHERE: Reach = { kind: 'row', key: 0 };
@@ -47,6 +64,8 @@ export interface Scanned {
   readonly estimate: number;
   /** The partition key, if pruning selected this partition; its value is then within the bounds. */
   readonly bounded?: string | null;
+  /** Multiplies the entries in a range that the planner has derived from a LIKE pattern. */
+  readonly factor?: number;
   /** The columns of other tables in the plan. */
   readonly columns?: Columns;
 }
@@ -80,28 +99,34 @@ function wholeReachOf(
   index: PlannedIndex,
   conditions: readonly Condition[],
   parameters: readonly Expression[],
-  { rows, before = 0, estimate, bounded = null, columns = NO_COLUMNS }: Scanned,
+  { rows, before = 0, estimate, factor = 1, bounded = null, columns = NO_COLUMNS }: Scanned,
 ): ReachOf {
   const of = (name: string | null, operators: readonly string[]) =>
     conditions.find((each) => each.column === name && operators.includes(each.operator));
-  const equal: { operand: Operand; distinct: number; isBounded: boolean; runsOn: boolean }[] = [];
-  for (const { name, distinct, runsOn } of index.columns) {
+  const equal: Equality[] = [];
+  for (const column of index.columns) {
+    const { name, distinct } = column;
     const condition = of(name, ['=']);
     if (condition === undefined) break;
     const plain = operandOf(condition.text, parameters, columns);
     const operand = index.constants.placed(plain, condition, distinct);
-    equal.push({ operand, distinct, isBounded: name === bounded, runsOn });
+    const widening = parameterIn(condition.text, parameters)?.draw?.widening ?? 1;
+    equal.push({ ...column, operand, isBounded: name === bounded, widening });
   }
   const isPoint = index.unique && equal.length === index.columns.length;
   const next = index.columns[equal.length];
-  const bound = (operators: readonly [string, string]) => {
+  const onNext = conditions.filter(({ column }) => column === next?.name);
+  const isPast = next?.spansLastYear && onNext.some(({ text }) => ageOf(text, parameters));
+  const bound = (operators: readonly [string, string]): Bound | null => {
     const condition = next && of(next.name, operators);
     if (!condition) return null;
     const included = condition.operator.endsWith('=');
-    return { operand: operandOf(condition.text, parameters, columns), included };
+    const { text } = condition;
+    const age = !isPast ? null : isNow(text) ? () => 0 : ageOf(text, parameters);
+    return { operand: operandOf(text, parameters, columns), included, age };
   };
   const bounds = { lower: bound(['>', '>=']), upper: bound(['<', '<=']) };
-  const expected = rows > 0 ? Math.min(1, estimate / rows) : 0;
+  const relativeSize = relativeSizeOf(index.columns, conditions, parameters);
   const hasRange = bounds.lower !== null || bounds.upper !== null;
   const used = equal.length + (hasRange ? 1 : 0);
   const other = conditions.find(({ operator }) => operator === '?');
@@ -113,14 +138,14 @@ function wholeReachOf(
   });
   return (environment) => {
     let part: Part | undefined = { from: 0, share: 1 };
-    for (const { operand, distinct, isBounded, runsOn } of equal) {
+    for (const each of equal) {
+      const { operand, distinct, isBounded, runsOn } = each;
       const first = runsOn ? before : 0;
       const value = placeOf(operand, { distinct, first }, isBounded, environment);
       if (value === undefined) return undefined;
       if (value.key !== null && isPoint && runsOn) return { kind: 'row', key: value.key };
       if (value.slot === null) return NOWHERE;
-      const share: number = part.share / Math.max(1, distinct);
-      part = { from: part.from + part.share * value.slot, share };
+      part = narrowed(part, each, value.key, value.slot, isPoint ? 1 : each.widening);
     }
     if (isPoint) return { kind: 'row', key: 1 + Math.floor(part.from * rows) };
     // Independent draws rarely give a combination that exists, but applications ask for those.
@@ -128,14 +153,16 @@ function wholeReachOf(
       part = { from: Math.floor(part.from * rows) / rows, share: 1 / rows };
     }
     const { share: ofPrefix } = part;
+    const own = estimate * (relativeSize?.(environment) ?? 1);
+    const expected = rows > 0 ? Math.min(1, own / rows) : 0;
     if (next !== undefined && hasRange) {
       const first = next.runsOn ? before : 0;
-      part = ranged(part, bounds, { distinct: next.distinct, first }, environment, expected);
+      part = ranged(part, bounds, { distinct: next.distinct, first }, environment, expected, factor);
     }
     if (part === undefined) return undefined;
     const first = part.from * rows;
     const found = Math.floor(first + part.share * rows + 1e-6) - Math.floor(first + 1e-6);
-    const entries = isChecked ? Math.min(found, Math.max(1, Math.round(estimate))) : found;
+    const entries = isChecked ? Math.min(found, Math.max(1, Math.round(own))) : found;
     if (skipped !== null && found > entries) {
       const stride = found / entries;
       const values = Math.min(found, Math.max(1, (skipped.values * part.share) / ofPrefix));
@@ -152,6 +179,22 @@ function wholeReachOf(
     const isWhole = used === 0 && !isChecked;
     return { kind: 'entries', from, entries: Math.max(0, entries), isWhole };
   };
+}
+
+/** Narrows a part of an index to the entries of one value, `widening` times as many as usual. */
+function narrowed(
+  part: Part,
+  { distinct, shares }: IndexColumn,
+  key: number | null,
+  slot: number,
+  widening: number,
+): Part {
+  const isSkewed = shares !== undefined && key !== null;
+  const usual = isSkewed ? part.share * shares.shareOf(key) : part.share / Math.max(1, distinct);
+  const before = part.share * (isSkewed ? shares.startOf(key) : slot);
+  if (widening === 1) return { from: part.from + before, share: usual };
+  const share = Math.min(part.share, usual * widening);
+  return { from: part.from + Math.min(before, part.share - share), share };
 }
 
 /**
@@ -238,14 +281,17 @@ function ranged(
   values: Values,
   environment: Environment,
   expected: number,
+  factor: number,
 ): Part | undefined {
   const { lower, upper } = bounds;
-  const low = lower === null ? 0 : edge(lower.operand, lower.included, values, environment);
-  const high = upper === null ? 1 : edge(upper.operand, !upper.included, values, environment);
+  const low = lower === null ? 0 : edge(lower, lower.included, values, environment);
+  const high = upper === null ? 1 : edge(upper, !upper.included, values, environment);
   if (low === undefined || high === undefined) return undefined;
   if (Number.isNaN(low) || Number.isNaN(high)) return { from: part.from, share: 0 };
   if (typeof low === 'number' && typeof high === 'number') {
-    return { from: part.from + part.share * low, share: part.share * Math.max(0, high - low) };
+    const width = Math.min(1, Math.max(0, high - low) * factor);
+    const start = factor > 1 ? Math.min(low, 1 - width) : low;
+    return { from: part.from + part.share * start, share: part.share * width };
   }
   const share = Math.min(part.share, expected);
   const free = part.share - share;
@@ -257,11 +303,13 @@ function ranged(
 
 /** Returns the fraction of values below a bound, exclusive or inclusive; NaN if none match. */
 function edge(
-  operand: Operand,
+  { operand, age }: Bound,
   isBelow: boolean,
   { distinct, first }: Values,
   environment: Environment,
 ): number | { readonly place: number } | undefined {
+  const seconds = age?.(environment);
+  if (seconds !== undefined) return Math.min(1, Math.max(0, 1 - seconds / ASSUMED_TIME_SPAN));
   if (operand.kind === 'opaque') return { place: operand.place(environment) };
   const value = numberOf(operand.expression.value(environment));
   if (value === undefined) return undefined;

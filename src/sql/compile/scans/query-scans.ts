@@ -1,6 +1,7 @@
 /** Compiles the scan nodes of a plan tree: their table, index and rows. */
 import type {
   BitmapNode,
+  IndexNode,
   PlanValues,
   PlanWork,
   Reaches,
@@ -9,7 +10,7 @@ import type {
 } from '../../../postgres/plan/plan-work.ts';
 import type { Environment } from '../../script/pgbench/functions.ts';
 import { distinctReaches, entriesOf, spreadFrom } from '../../script/template.ts';
-import { childrenOf, nodesOf, type PlanNode } from '../plan.ts';
+import { childrenOf, nodesOf, type PlanNode, selectivityFactorOf } from '../plan.ts';
 import { ginQuery } from '../tables/gin-keys.ts';
 import type { PlannedTable } from '../tables/planned-tables.ts';
 import { rowLocksOf } from '../writes/row-locks.ts';
@@ -21,6 +22,7 @@ import { reachesOf } from './index-ranges.ts';
 import type { PlanColumns } from './plan-columns.ts';
 import type { QueryContext } from './query.ts';
 import { locksFirstRows } from './queue-scans.ts';
+import { relativeSizeOf } from './value-sizes.ts';
 
 const KINDS = { 'Index Only Scan': 'index only', 'Index Scan': 'index' } as const;
 
@@ -61,6 +63,7 @@ export class ScanCompiler {
     const rows = node['Plan Rows'] * (isParallel ? divisor : 1);
     const kept = node.Filter === undefined ? null : rows;
     const [below] = childrenOf(node);
+    const sized = kept === null ? {} : this.keptFactor(table, node);
     switch (node['Node Type']) {
       case 'Seq Scan': {
         const share =
@@ -79,7 +82,7 @@ export class ScanCompiler {
       case 'Tid Scan':
         return { kind: 'rows', ...common, rows: this.places(node) };
       case 'Bitmap Heap Scan':
-        return { kind: 'bitmap heap', ...common, kept, bitmap: this.bitmap(table, below!) };
+        return { kind: 'bitmap heap', ...common, ...sized, kept, bitmap: this.bitmap(table, below!) };
       default: {
         if (!hasTree(table, node)) {
           const bitmap = this.someRows(table, node, rows);
@@ -93,12 +96,22 @@ export class ScanCompiler {
         );
         const claim = skips && locksFirstRows(this.root, node) && { claim: { isPartialIndex } };
         if (node['Scan Direction'] !== 'Backward')
-          return { kind: 'index', ...common, kept, reaches, ...claim };
+          return { kind: 'index', ...common, ...sized, kept, reaches, ...claim };
         const backward: Reaches = (slots, values) =>
           reaches(slots, values).map((access) => ({ isBackward: true, ...access }));
-        return { kind: 'index', ...common, kept, reaches: backward };
+        return { kind: 'index', ...common, ...sized, kept, reaches: backward };
       }
     }
+  }
+
+  /** Lets the rows that pass the filter of an index scan follow the size of a skewed value. */
+  private keptFactor(table: PlannedTable, node: PlanNode): Pick<IndexNode, 'keptFactor'> {
+    const { context } = this;
+    const scan = nodesOf(node).find((each) => each['Index Name'] !== undefined);
+    const index = table.indexes.find(({ definition }) => definition.name === scan?.['Index Name']);
+    const conditions = conditionsOf(scan?.['Index Cond']).map((each) => context.generalised(each));
+    const size = relativeSizeOf(index?.columns ?? [], conditions, context.statement.parameters);
+    return size ? { keptFactor: ({ environment }) => size(environment as Environment) } : {};
   }
 
   /** Returns the rows that pass a filter on a unique key or a column value. */
@@ -166,9 +179,11 @@ export class ScanCompiler {
     const gin = table.gin(node['Index Name']);
     if (gin === undefined) return found;
     const scanned = table.share?.shardRows ?? table.rows;
-    const share = expected / Math.max(1, scanned);
-    const { frequencies, selectivity } = ginQuery(gin.columns, node['Index Cond'] ?? '', share);
-    const rows = selectivity === null ? expected : Math.max(1, selectivity * scanned);
+    const factor = selectivityFactorOf(node);
+    const share = expected / factor / Math.max(1, scanned);
+    const { selectivity, ...usual } = ginQuery(gin.columns, node['Index Cond'] ?? '', share);
+    const frequencies = usual.frequencies.map((each) => (each < 1 ? Math.min(1, each * factor) : each));
+    const rows = selectivity === null ? expected : Math.max(1, Math.max(1, selectivity * scanned) * factor);
     return { ...found, expected: rows, gin: { number: gin.number, frequencies } };
   }
 
@@ -203,6 +218,7 @@ export class ScanCompiler {
       rows,
       before,
       estimate,
+      factor: selectivityFactorOf(node),
       bounded: this.bounded,
       columns: this.columns.columns,
     };

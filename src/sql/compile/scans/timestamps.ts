@@ -20,6 +20,9 @@ interface MomentValue {
 }
 
 const DAY = 86_400;
+/** Without statistics, the times in a column span this many seconds before now. */
+export const ASSUMED_TIME_SPAN = 365 * DAY;
+const NOW = /^\(?(?:\w+\.)?(?:now|\w+_timestamp)\(\)\)?(?:::(date|timestamp[\w ]*))?$/;
 const LITERAL = /^'([^']*)'::(date|timestamp[\w ()]*)$/;
 const INTERVAL = /^'([^']*)'::interval$/;
 const CLOCK = /^(\d+):(\d\d):(\d\d(?:\.\d+)?)$/;
@@ -31,6 +34,23 @@ const UNITS: Readonly<Record<string, number>> = {
 /** Compiles a timestamp expression. Returns null if it is not supported. */
 export function momentOf(text: string, parameters: readonly Expression[]): Seconds | null {
   return moment(text, parameters)?.of ?? null;
+}
+
+/** Compiles the seconds that `now() - ...` lies before now. Returns null for other expressions. */
+export function ageOf(text: string, parameters: readonly Expression[]): Seconds | null {
+  const [left = '', operator, right = ''] = split(unwrapped(text), ['+', '-']) ?? [];
+  const now = NOW.exec(unwrapped(left));
+  if (now === null || operator !== '-') return null;
+  const inDays = right.replace(
+    /(\d+) (year|mon)s?/g,
+    (_, count, unit) => `${count * (unit === 'year' ? 365 : 30)} days`,
+  );
+  return durationOf(inDays, parameters, now[1] === 'date');
+}
+
+/** Whether an expression is the current time. */
+export function isNow(text: string): boolean {
+  return NOW.test(unwrapped(text));
 }
 
 /** Converts a bound such as `2024-01-01 00:00:00+00` to seconds; NaN if it is not a timestamp. */

@@ -71,10 +71,17 @@ function overriding(own: TableFacts, base: TableFacts): TableFacts {
   return { ...own, rows, columns: { ...base.columns, ...Object.fromEntries(columns) } };
 }
 
+/** Rounded frequencies that add up to this much leave no other values. */
+const ALL_ROWS = 0.995;
+
 /** As in pg_stats.n_distinct, a negative count is a fraction of the rows and 0 is unknown. */
 function counted(facts: TableFacts): TableFacts {
   const columns = Object.entries(facts.columns).map(([name, column]) => {
-    const { distinct } = column;
+    const { distinct, frequencies = [], nullFraction } = column;
+    const listed = frequencies.reduce((a, b) => a + b, nullFraction ?? 0);
+    if (!distinct && frequencies.length > 0 && listed >= ALL_ROWS) {
+      return [name, { ...column, distinct: frequencies.length }] as const;
+    }
     if (distinct === null || distinct > 0) return [name, column] as const;
     const count = distinct === 0 ? null : Math.max(1, Math.round(-distinct * facts.rows));
     return [name, { ...column, distinct: count }] as const;

@@ -13,6 +13,8 @@ const column = z.object({
   common: z.array(z.object({ value: z.string(), share: z.number() })),
   /** The bounds that divide the other values into equal-frequency buckets. */
   histogram: z.array(z.string()),
+  /** The shares of the rows that the values 1, 2 ... have, in descending order. */
+  frequencies: z.array(z.number()).optional(),
   /** Mean bytes of a value after compression. */
   storedWidth: z.number().optional(),
   /** For GIN indexes: the elements of one value, and the distinct ones in the table. */

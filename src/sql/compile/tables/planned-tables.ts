@@ -33,6 +33,7 @@ import {
 import type { Facts, TableFacts } from './facts.ts';
 import { type GinColumn, ginColumns, ginIndexes, namesIn } from './gin-keys.ts';
 import { toastingOf } from './toasting.ts';
+import { ValueShares } from './value-shares.ts';
 import { columnPlaces } from './widths.ts';
 
 /** An index, with the information that plans need. */
@@ -55,6 +56,10 @@ export interface IndexColumn {
   readonly runsOn: boolean;
   /** Its type has skip support: a skip scan can compute the next value. */
   readonly isDiscrete?: boolean;
+  /** Present if some values are more frequent than others. */
+  readonly shares?: ValueShares;
+  /** Set for times without a histogram, which span the year before now. */
+  readonly spansLastYear?: boolean;
 }
 
 const DISCRETE = /^(smallint|integer|bigint|oid|boolean|date|timestamp.*|uuid)$/;
@@ -193,13 +198,15 @@ export class PlannedTable {
   }
 
   private placeOf(column: CatalogColumn): (row: number) => number {
-    const { distinct, runsOn } = this.valuesOf(column);
+    const { distinct, runsOn, shares } = this.valuesOf(column);
     if (runsOn) return (row) => row + 1;
+    const valueAt = (position: number) =>
+      shares?.valueAt(position) ?? 1 + Math.floor(position * distinct);
     if (orderOf(this.catalog, column, this.facts) === 'ascending') {
-      return (row) => 1 + Math.floor(((row - this.before) / this.rows) * distinct);
+      return (row) => valueAt((row - this.before) / this.rows);
     }
     const salt = this.catalog.columns.indexOf(column);
-    return (row) => 1 + Math.floor(((hashOf(salt, row) >>> 0) / HASHES) * distinct);
+    return (row) => valueAt((hashOf(salt, row) >>> 0) / HASHES);
   }
 
   /** Returns a column's number of distinct values. */
@@ -216,7 +223,8 @@ export class PlannedTable {
     if (all >= (whole?.rows ?? 0)) {
       return { distinct: Math.max(1, distinctValues(catalog, column, facts)), runsOn: true };
     }
-    return { distinct: Math.max(1, all), runsOn: false };
+    const shares = new ValueShares(all, whole?.columns[column.name]);
+    return { distinct: Math.max(1, all), runsOn: false, ...(shares.isSkewed && { shares }) };
   }
 
   private indexOf(index: CatalogIndex, number: number): PlannedIndex {
@@ -227,6 +235,10 @@ export class PlannedTable {
         name: column.name,
         ...this.valuesOf(column),
         isDiscrete: DISCRETE.test(column.type),
+        spansLastYear:
+          /^(date|timestamp)/.test(column.type) &&
+          this.catalog.parent === null &&
+          !this.facts?.columns[column.name]?.histogram.length,
       };
     });
     const definition = this.definition.indexes[number]!;

@@ -21,6 +21,7 @@ import { builtIndexes, knownDistinct, orderOf, storedTables } from './definition
 import { type ColumnFacts, type Facts, NO_FACTS, type TableFacts } from './facts.ts';
 import { ginIndexes } from './gin-keys.ts';
 import { toastingOf } from './toasting.ts';
+import { ValueShares } from './value-shares.ts';
 import { averageWidth } from './widths.ts';
 
 /** The size that a file should appear to have. */
@@ -167,27 +168,31 @@ const TARGET = 100;
  */
 const UNMATCHED_DOCUMENTS = Array.from({ length: TARGET + 1 }, (_, i) => `{"": ${i}}`);
 
+/** The types whose n-th value is the number n. */
+export const WHOLE_NUMBER = /^(smallint|integer|bigint|numeric.*)$/;
+
 function valuesOf(column: CatalogColumn, facts: ColumnFacts, count: number): Pair[] {
-  const { common, histogram, nullFraction } = facts;
+  const { common, histogram } = facts;
   const pairs: Pair[] = [];
-  const isWhole = /^(smallint|integer|bigint|numeric.*)$/.test(column.type);
+  const isWhole = WHOLE_NUMBER.test(column.type);
   const counts = isWhole && common.length === 0 && histogram.length === 0 && count > 1;
   const isFew = counts && count <= TARGET;
-  const listedValues = isFew
-    ? Array.from({ length: count }, (_, i) => ({
+  const values = new ValueShares(count, facts);
+  const listedValues = counts
+    ? Array.from({ length: isFew ? count : values.frequent.length }, (_, i) => ({
         value: String(i + 1),
-        share: (1 - (nullFraction ?? 0)) / count,
+        share: values.shareOf(i + 1),
       }))
     : common;
   if (listedValues.length > 0) {
     const shares = listedValues.map(({ share }) => share).join(',');
-    pairs.push(['most_common_vals', textOf(array(listedValues.map(({ value }) => value)))]);
+    pairs.push(['most_common_vals', textOf(arrayLiteral(listedValues.map(({ value }) => value)))]);
     pairs.push(['most_common_freqs', `'{${shares}}'::real[]`]);
   }
   const isRare = column.type === 'jsonb' && facts.distinctElements !== undefined;
   const given = isRare && histogram.length === 0 ? UNMATCHED_DOCUMENTS : histogram;
   const bounds = counts && !isFew ? evenBounds(count) : given;
-  if (bounds.length > 1) pairs.push(['histogram_bounds', textOf(array(bounds))]);
+  if (bounds.length > 1) pairs.push(['histogram_bounds', textOf(arrayLiteral(bounds))]);
   return pairs;
 }
 
@@ -216,6 +221,6 @@ function textOf(value: string): string {
 }
 
 /** Formats an array literal, quoting each element. */
-function array(values: readonly string[]): string {
+export function arrayLiteral(values: readonly string[]): string {
   return `{${values.map((each) => `"${each.replace(/(["\\])/g, '\\$1')}"`).join(',')}}`;
 }

@@ -5,23 +5,27 @@
 
 import { formatPercent } from '../../../kernel/format.ts';
 import { Random } from '../../../kernel/index.ts';
-import type { ParameterDraw } from '../../compile/parameters.ts';
+import { drawValue, type ParameterDraw } from '../../compile/parameters.ts';
 import { listTexts } from '../../compile/partitions/bounds.ts';
 import { keyColumnOf, partitionsOf } from '../../compile/partitions/hierarchy.ts';
 import type { StatementRequest } from '../../compile/request.ts';
-import { quoted } from '../../compile/tables/statistics.ts';
+import { arrayLiteral, quoted } from '../../compile/tables/statistics.ts';
 import { findNodes, type Node, objectsIn, parseSql } from '../../parse/parser.ts';
 import type { PlanningSession } from '../session.ts';
-import { type Contents, clockOf, factsOf, guessFor, mainUse } from './draws.ts';
+import { type Contents, clockOf, factsOf, isSame, sharesOf } from './columns.ts';
+import { guessFor, mainUse } from './draws.ts';
+import { searchedColumns } from './equalities.ts';
+import { literalHistograms } from './literal-ranges.ts';
+import { type PredicateValue, predicateValues } from './partial-indexes.ts';
+import { ageValue, isSizing } from './ranges.ts';
+import { LIST_LENGTH, type ScaledMatch, type Scaling, scalingOf } from './selectivity.ts';
 import { type Failure, inferTypes } from './infer-types.ts';
-import { isGuessedNull, NULL_SHARE, statisticsFor } from './statistics.ts';
+import { evenStatistics, isGuessedNull, NULL_SHARE, skewedStatistics, statisticsFor } from './statistics.ts';
 import { isSquashed, type Rewritten, rewrite } from './text.ts';
 import { type Met, type Use, type Uses, usesIn } from './uses.ts';
 import { describeType, nthValue, type SqlType } from './values.ts';
 import { columnsInPlan } from './views.ts';
 
-/** The number of elements in an array parameter or a shortened IN list. */
-const LIST_LENGTH = 10;
 const SAMPLES = 3;
 
 export interface Bound {
@@ -33,6 +37,8 @@ export interface Bound {
   readonly statistics: readonly string[];
   /** The guesses to warn about; empty if none matters. */
   readonly guesses: string;
+  /** A condition whose estimated rows must be scaled in the plans. */
+  readonly match?: ScaledMatch | undefined;
 }
 
 interface Parameter {
@@ -54,8 +60,9 @@ export async function bind(
   const twins = twinsIn(node, open);
   const written = usesIn(node, contents.catalog);
   const copies = copiesIn(written.uses, statement);
-  const renumbered = ({ uses, comparisons }: Uses): Uses => ({
+  const renumbered = ({ uses, comparisons, joins }: Uses): Uses => ({
     comparisons,
+    joins,
     uses: uses.map((use) => {
       const place = copies.findIndex(({ location }) => location === use.location);
       return place < 0 ? use : { ...use, number: statement.types.length + place + 1 };
@@ -84,15 +91,20 @@ export async function bind(
   for (const name of new Set([...names, ...met.map(({ column }) => column.type)])) {
     types.set(name, await describeType(session, name));
   }
-  const binder = new Binder(statement, contents, found, types);
+  const binder = new Binder(statement, node, contents, found, types);
   binder.decide(
     names.map((name) => types.get(name)!),
     copies,
   );
-  return binder.result((use) => {
+  const bound = binder.result((use) => {
     const number = twins.get(use.number) ?? use.number;
-    return (number <= open ? use.literal : undefined) ?? binder.textOf(number);
+    return binder.textOf(number, number <= open ? use.literal : undefined);
   });
+  const drawn = found.comparisons.filter(({ hasParameter }) => hasParameter);
+  const literal = found.comparisons.filter((each) => !drawn.some((one) => isSame(one, each)));
+  const { commands, notes } = await literalHistograms(session, literal, contents);
+  const guesses = [bound.guesses, ...notes].filter(Boolean).join('; ');
+  return { ...bound, statistics: [...commands, ...bound.statistics], guesses };
 }
 
 /** Uses of a variable that need a parameter of their own, as they meet a column of another type. */
@@ -155,9 +167,14 @@ class Binder {
   private readonly found: Uses;
   /** The types of the parameters and of the columns that they meet, by name. */
   private readonly types: ReadonlyMap<string, SqlType>;
+  /** The SQL that replaces a parameter in `interval $1`, where only a string may stand. */
+  private readonly literals = new Map<number, string>();
+  private readonly predicates: ReadonlyMap<number, PredicateValue>;
+  private readonly scaling: Scaling;
 
   constructor(
     statement: StatementRequest,
+    node: Node,
     contents: Contents,
     found: Uses,
     types: ReadonlyMap<string, SqlType>,
@@ -166,10 +183,24 @@ class Binder {
     this.statement = statement;
     this.contents = contents;
     this.found = found;
+    const { sql, open = 0, selectivityFactor = 1 } = statement;
+    const isList = (use: Use) => use.isArray === true || isSquashed(sql, use);
+    const uses = found.uses.filter(({ number }) => number <= open);
+    this.predicates = predicateValues(node, { ...found, uses }, isList);
+    const drawn = [...new Set(uses.map(({ number }) => number))]
+      .filter((number) => !this.predicates.has(number))
+      .map((number) => mainUse(uses.filter((use) => use.number === number))!);
+    this.scaling = scalingOf(selectivityFactor, drawn, isList, found, contents);
   }
 
-  textOf(number: number): string {
+  /** `literal`: the usual constant, for a place where no parameter may stand. */
+  textOf(number: number, literal: string | undefined): string {
+    if (literal !== undefined) return this.literals.get(number) ?? literal;
     return this.texts.get(number) ?? `$${number}`;
+  }
+
+  private lengthOf(number: number): number {
+    return this.scaling.lengths.get(number) ?? LIST_LENGTH;
   }
 
   /** `copies`: the uses of variables that the last parameters stand for. */
@@ -181,7 +212,7 @@ class Binder {
     for (const number of lists) {
       const first = this.parameters[number - 1]!;
       const numbers = [number];
-      for (let by = 1; by < LIST_LENGTH; by++) {
+      for (let by = 1; by < this.lengthOf(number); by++) {
         const { source } = first.draw;
         const next = source.kind === 'uniform' ? source : { kind: 'after', parameter: number, by };
         const draw = { ...first.draw, source: { ...next } as typeof source };
@@ -203,7 +234,7 @@ class Binder {
     const clock = clockOf(contents, use?.met);
     const kind: Partial<ParameterDraw> =
       type.category === 'N' ? {} : type.category === 'D' ? { type: 'time', clock } : OTHER;
-    const list = `a list of ${LIST_LENGTH}`;
+    const list = `a list of ${this.lengthOf(number)}`;
     if (number > (statement.open ?? 0)) {
       const source: ParameterDraw['source'] =
         original === undefined ? { kind: 'script' } : { kind: 'after', parameter: original, by: 0 };
@@ -211,14 +242,19 @@ class Binder {
       if (isList) this.note(`${list} consecutive values`, number);
       return isList;
     }
-    const guess = use === undefined || use.literal ? null : guessFor(use, found, contents);
+    const factor = this.scaling.factors.get(number) ?? 1;
+    if (use !== undefined && this.fix(use, declared, factor)) {
+      this.parameters.push({ use, type, draw: { source: ONE, ...kind } });
+      return false;
+    }
+    const guess = use === undefined || use.literal ? null : guessFor(use, found, contents, factor);
     if (guess === null && !isList && contents.routineArguments?.has(number)) {
       this.parameters.push({ use, type, draw: { source: ONE, ...kind, isArgument: true } });
       this.note('drawn inside the function, from the column met there', number);
       return false;
     }
-    const { source, written, note } = guess ?? { source: isList ? ANY_NUMBER : ONE, note: null };
-    this.parameters.push({ use, type, draw: { source, ...kind, ...(written && { written }) } });
+    const { note, ...draw } = guess ?? { source: isList ? ANY_NUMBER : ONE, note: null };
+    this.parameters.push({ use, type, draw: { ...draw, ...kind } });
     if (isList) this.note(note === null ? list : `${list}, each ${note}`, number);
     else if (note !== null) this.note(note, number);
     else if (guess === null && use !== undefined) {
@@ -228,6 +264,25 @@ class Binder {
       this.note(matters ? (use.literal ?? value) : 'constant', number);
     }
     return isList;
+  }
+
+  /** Replaces a parameter by a partial index's constant or by an interval. Returns true if it did. */
+  private fix({ number, age, isArray }: Use, type: SqlType, factor: number): boolean {
+    const typed = (value: string) => `CAST(${quoted(value)} AS ${type.name})`;
+    const predicate = this.predicates.get(number);
+    if (predicate !== undefined) {
+      const { values, index } = predicate;
+      const isWhole = isArray === true && type.element !== null;
+      this.texts.set(number, isWhole ? typed(arrayLiteral(values)) : values.map(typed).join(', '));
+      this.note(`${values.map(quoted).join(', ')}, as in the index ${index}`, number);
+      return true;
+    }
+    if (age === undefined || !isSizing(age, this.found)) return false;
+    const { value, note } = ageValue(age, type, this.found, this.contents, factor);
+    this.texts.set(number, typed(value));
+    this.literals.set(number, quoted(value));
+    this.note(note, number);
+    return true;
   }
 
   private note(text: string, number: number): void {
@@ -258,15 +313,42 @@ class Binder {
       types: parameters.map(({ type }) => type.name),
       samples,
       draws: parameters.map(({ draw }) => draw),
-      statistics: statisticsFor(this.found.comparisons, this.contents, this.types),
+      statistics: [
+        ...statisticsFor(this.found.comparisons, this.contents, this.types),
+        ...this.equalityStatistics(samples[0] ?? []),
+      ],
       guesses: guesses.join('; '),
+      match: this.scaling.match,
     };
+  }
+
+  /** Returns commands that tell the planner the rows of skewed and widened values. */
+  private equalityStatistics(sample: readonly (string | null)[]): string[] {
+    const { contents, found } = this;
+    const done: Met[] = [];
+    return this.parameters.flatMap((parameter, place) => {
+      const { use, draw } = parameter;
+      if (use?.role !== 'equal' || use.met === undefined) return [];
+      return searchedColumns(use.met, found).flatMap((met) => {
+        if (done.some((each) => isSame(each, met))) return [];
+        done.push(met);
+        if (draw.source.kind !== 'uniform') {
+          return skewedStatistics(met, contents, (n) => this.valueOf(parameter, n));
+        }
+        const shares = sharesOf(contents, met);
+        const share = shares.meanShare(draw.chances, draw.widening);
+        const isUsual = !draw.isKey || (!shares.isSkewed && draw.widening === undefined);
+        const value = sample[place] ?? null;
+        if (isUsual || value === null || share === 0) return [];
+        return evenStatistics(met, contents, value, share);
+      });
+    });
   }
 
   /** `given`: the values of the script's variables. */
   private sample(given: readonly (string | null)[], random: Random): (string | null)[] {
-    const own = this.parameters.map(({ draw: { source } }, place) => {
-      if (source.kind === 'uniform') return random.integer(source.low, source.high);
+    const own = this.parameters.map(({ draw: { source, chances } }, place) => {
+      if (source.kind === 'uniform') return drawValue(source, chances, random);
       return Number(given[place] ?? Number.NaN);
     });
     const numberOf = (place: number): number => {

@@ -1,11 +1,13 @@
 /** Statistics that the planner needs to see drawn values as the simulator does. */
-import { quoted } from '../../compile/tables/statistics.ts';
-import { type Contents, clockOf, countOf, factsOf } from './draws.ts';
-import type { Comparison } from './uses.ts';
-import { nthValue, type SqlType } from './values.ts';
+import { leavesOf } from '../../compile/partitions/hierarchy.ts';
+import { arrayLiteral, quoted, WHOLE_NUMBER } from '../../compile/tables/statistics.ts';
+import { type Contents, clockOf, columnFactsOf, countOf, factsOf, sharesOf } from './columns.ts';
+import type { Comparison, Met } from './uses.ts';
+import { type Clock, nthValue, type SqlType } from './values.ts';
 
 /** default_statistics_target. */
 const HISTOGRAM_PARTS = 100;
+const DAY = 86_400;
 
 /** Returns commands for the columns that are compared with parameters. */
 export function statisticsFor(
@@ -38,18 +40,73 @@ function mostlyNull({ source: { table }, column }: Comparison): string {
 }
 
 /** Without a histogram the planner takes any range for a third of the table. */
-function histogram(met: Comparison, contents: Contents, type: SqlType): string[] {
+export function histogram(
+  met: Met,
+  contents: Contents,
+  type: SqlType,
+  clock: Clock = clockOf(contents, met),
+): string[] {
   const count = countOf(contents, met);
+  const isTime = type.category === 'D';
   const isOrdered = ['N', 'D', 'S'].includes(type.category) || type.name === 'uuid';
-  if (!isOrdered || count <= HISTOGRAM_PARTS) return [];
-  const clock = clockOf(contents, met);
-  const bounds = Array.from({ length: HISTOGRAM_PARTS + 1 }, (_, i) => {
-    const values = type.category === 'D' ? count : count - 1;
-    return JSON.stringify(nthValue(type, 1 + Math.floor((values * i) / HISTOGRAM_PARTS), clock));
+  // The few values of an integer column are all listed as common values.
+  const isListed = type.category !== 'N' || WHOLE_NUMBER.test(met.column.type);
+  if (!isOrdered || (!isTime && count <= (isListed ? HISTOGRAM_PARTS : 1))) return [];
+  const even = Array.from({ length: HISTOGRAM_PARTS + 1 }, (_, i) => {
+    const place = ((isTime ? count : count - 1) * i) / HISTOGRAM_PARTS;
+    return 1 + (isTime ? place : Math.floor(place));
   });
+  const places = type.name === 'date' ? dayBounds(count, clock) : even;
+  const bounds = places.map((place) => nthValue(type, place, clock)!);
   const { schema, name } = met.source.table;
-  const own = `'attname', ${text(met.column.name)}, 'histogram_bounds', ${text(`{${bounds}}`)}`;
-  return [restore(schema, name, own)];
+  const own = `'attname', ${text(met.column.name)}, 'histogram_bounds', ${text(arrayLiteral(bounds))}`;
+  // A range takes all values to be equally frequent.
+  const alike = columnFactsOf(contents, met)?.frequencies ? `, ${common([bounds[0]!], [0])}` : '';
+  return [restore(schema, name, own + alike)];
+}
+
+/** The bounds of buckets with equal numbers of whole days, as positions among `count` values. */
+function dayBounds(count: number, { step }: Clock): number[] {
+  const days = Math.max(2, Math.round((count * step) / DAY));
+  const width = Math.ceil(days / HISTOGRAM_PARTS);
+  const parts = Math.floor((days - 1) / width);
+  // Noon, so that rounding cannot change the day.
+  const dayOf = (bound: number) => days - 0.5 - (parts - bound) * width;
+  return Array.from({ length: parts + 1 }, (_, i) => 1 + (dayOf(i) * DAY) / step);
+}
+
+/** Makes the planner expect `share` of the rows for the sample value and for any other. */
+export function evenStatistics(
+  met: Met,
+  contents: Contents,
+  sample: string,
+  share: number,
+): string[] {
+  const distinct = Math.max(1, sharesOf(contents, met).total / share);
+  const own = `'n_distinct', ${distinct}::real, ${common([sample], [share])}`;
+  return restoreColumn(met, contents, own);
+}
+
+/** Gives the planner a skewed column's frequencies. `valueAt` returns the n-th value. */
+export function skewedStatistics(
+  met: Met,
+  contents: Contents,
+  valueAt: (n: number) => string | null,
+): string[] {
+  const { frequent } = sharesOf(contents, met);
+  const values = frequent.map((_, i) => valueAt(i + 1) ?? '');
+  return frequent.length === 0 ? [] : restoreColumn(met, contents, common(values, frequent));
+}
+
+function common(values: readonly string[], shares: readonly number[]): string {
+  const frequencies = `'most_common_freqs', '{${shares}}'::real[]`;
+  return `'most_common_vals', ${text(arrayLiteral(values))}, ${frequencies}`;
+}
+
+function restoreColumn({ source, column }: Met, { catalog }: Contents, pairs: string): string[] {
+  return leavesOf(catalog, source.table).map(({ schema, name }) =>
+    restore(schema, name, `'attname', ${text(column.name)}, ${pairs}`),
+  );
 }
 
 /** An index on `lower(email)` has as many values as the column; the planner would assume 200. */

@@ -13,6 +13,7 @@ import {
   type RangeVar,
   type SelectStmt,
 } from '../../parse/parser.ts';
+import { type Age, amountIn, CLOCKS, isDate, readsClock } from './ages.ts';
 
 /** A table in a FROM list, or the target of a change. */
 export interface Source {
@@ -58,6 +59,8 @@ export interface Context {
   readonly isPaged?: boolean;
   /** For a LIMIT: the query most likely wants a single row. */
   readonly wantsOne?: boolean;
+  /** For a LIMIT: the first column of ORDER BY; null if it sorts or groups by anything else. */
+  readonly orderedBy?: Met | null | undefined;
   /** For an inserted value: a duplicate key updates the row. */
   readonly isUpsert?: boolean;
 }
@@ -68,17 +71,23 @@ export interface Use extends Context {
   readonly location: number;
   /** UTF-8 offset of the type name in `DATE $1`, which only pg_stat_statements writes. */
   readonly typeLocation?: number;
+  /** Set if it decides how long before now a bound lies. */
+  readonly age?: Age;
 }
 
 /** A comparison of a column with anything, parameter or not. */
 export interface Comparison extends Met {
   readonly role: ParameterRole;
   readonly hasParameter: boolean;
+  /** What the column is compared with. */
+  readonly value?: Node | undefined;
 }
 
 export interface Uses {
   readonly uses: readonly Use[];
   readonly comparisons: readonly Comparison[];
+  /** The pairs of columns that are compared for equality, each in both orders. */
+  readonly joins: readonly (readonly [Met, Met])[];
 }
 
 /** Finds the table column behind a parameter that is compared with a view's or subquery's. */
@@ -104,7 +113,7 @@ interface Scope {
 
 const FREE: Context = { role: 'free' };
 const NUMBER: Context = { role: 'free', type: 'integer' };
-const ROLES: Readonly<Record<string, ParameterRole>> = {
+export const ROLES: Readonly<Record<string, ParameterRole>> = {
   '=': 'equal',
   '>': 'lower',
   '>=': 'lower',
@@ -132,11 +141,11 @@ const WORDS: Readonly<Record<string, readonly (string | undefined)[]>> = {
   set_config: ["'application_name'"],
 };
 const NUMERIC_FUNCTIONS = ['sum', 'avg', 'count', 'round', 'abs', 'floor', 'ceil', 'power'];
-const CLOCKS = /^(now|(transaction|statement|clock)_timestamp)$/;
 
 class UseFinder {
   readonly uses: Use[] = [];
   readonly comparisons: Comparison[] = [];
+  readonly joins: [Met, Met][] = [];
   private readonly catalog: Catalog;
   private readonly fallback: Fallback | undefined;
 
@@ -289,10 +298,28 @@ class UseFinder {
     if (isSum && COMPARED.includes(context.role) && lexpr !== undefined && 'ParamRef' in lexpr) {
       this.visit(lexpr, scope, { ...context, ...(isOpen(rexpr) && { isElement: true }) });
       this.visit(rexpr, scope, FREE);
+    } else if (name === '-' && /lower|upper/.test(context.role) && readsClock(lexpr)) {
+      this.visit(lexpr, scope, FREE);
+      this.age(rexpr, isDate(lexpr), scope, context);
     } else if (isSum && this.isTime(lexpr, scope)) {
       this.visit(lexpr, scope, FREE);
       this.visit(rexpr, scope, isOpen(rexpr) ? { role: 'free', type: 'interval' } : FREE);
     } else this.visit([lexpr, rexpr], scope, isOpen(lexpr) && isOpen(rexpr) ? NUMBER : FREE);
+  }
+
+  /** Visits what is subtracted from the current time or date in a bound. */
+  private age(node: Node | undefined, countsDays: boolean, scope: Scope, context: Context): void {
+    const { role, met, isPaged = false } = context;
+    const first = this.uses.length;
+    const bare: Context = countsDays ? NUMBER : { role: 'free', type: 'interval' };
+    this.visit(node, scope, nodeAs(node, 'ParamRef') ? bare : FREE);
+    const amount = amountIn(node, countsDays);
+    if (amount === undefined || met === undefined) return;
+    for (const use of this.uses.splice(first)) {
+      if (use.number === amount.unitParameter) this.uses.push({ ...use, literal: "' seconds'" });
+      else if (use.number !== amount.parameter) this.uses.push(use);
+      else this.uses.push({ ...use, age: { ...amount, role, met, isPaged } });
+    }
   }
 
   private isTime(node: Node | undefined, scope: Scope): boolean {
@@ -334,8 +361,10 @@ class UseFinder {
     const isIndirect = how.isIndirect === true || nodeAs(other, 'ColumnRef') === undefined;
     if (met !== undefined && columnsOf(value).length === 0) {
       const hasParameter = findNodes(value, 'ParamRef').length > 0;
-      this.comparisons.push({ ...met, role: how.role, hasParameter });
+      this.comparisons.push({ ...met, role: how.role, hasParameter, value });
     }
+    const joined = how.role === 'equal' && !isIndirect ? this.named(value, scope) : undefined;
+    if (met !== undefined && joined !== undefined) this.joins.push([met, joined]);
     this.visit(value, scope, { ...how, met, isIndirect, isPaged: scope.isPaged });
   }
 
@@ -381,7 +410,10 @@ class UseFinder {
     }
     const isProbe = targetList.length === 1 && columnsOf(targetList[0]).length === 0;
     const wantsOne = isOne || isProbe || select.lockingClause !== undefined;
-    this.visit(limitCount, scope, { role: 'limit', wantsOne });
+    const sorted = nodeAs(select.sortClause?.[0], 'SortBy')?.node;
+    const isGrouped = select.groupClause !== undefined;
+    const orderedBy = isGrouped ? null : sorted && (this.named(sorted, scope) ?? null);
+    this.visit(limitCount, scope, { role: 'limit', wantsOne, orderedBy });
     this.visit(limitOffset, scope, { role: 'offset' });
     for (const side of [larg, rarg]) if (side) this.select(side, outer, outputs, false);
     const done = ['targetList', 'valuesLists', 'limitCount', 'limitOffset', 'larg', 'rarg'];

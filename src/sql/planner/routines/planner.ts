@@ -24,7 +24,7 @@ import {
   parseSql,
   type RuleStmt,
 } from '../../parse/parser.ts';
-import type { Contents } from '../parameters/draws.ts';
+import type { Contents } from '../parameters/columns.ts';
 import type { PlanningSession } from '../session.ts';
 import { declareParameters, declareTriggerVariables, translateBody } from './bodies.ts';
 import { BodyBuilder } from './builder.ts';
