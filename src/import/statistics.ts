@@ -58,7 +58,9 @@ export function statisticsOf(
     if (isUsed && partitions.has(table)) partitioned.push(key);
     const columns = [...(isUsed ? figures.columns : [])]
       .filter(([name]) => table.columns.has(name))
-      .map(([name, column]) => [name, columnEntry(table, name, column, words, figures.rows)] as const)
+      .map(
+        ([name, column]) => [name, columnEntry(table, name, column, words, figures.rows)] as const,
+      )
       .filter(([, entry]) => Object.keys(entry).length > 0);
     const more = columns.length > 0 ? { columns: Object.fromEntries(columns) } : {};
     const toast = [own, ...(partitions.get(table) ?? [])].reduce(
@@ -134,7 +136,7 @@ const NOTABLE_SKEW = 1.25;
 const USUAL_FREQUENCIES = 20;
 const KEPT_SKEW = 0.9;
 
-/** Returns the highest frequencies of a column, or none if its values are about equally frequent. */
+/** Returns the highest frequencies of a column, or none if it is hardly skewed. */
 function notableFrequencies(figures: ColumnFigures, rows: number): readonly number[] {
   const { distinct, nullFraction } = figures;
   const all = figures.frequencies ?? [];

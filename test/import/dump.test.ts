@@ -79,6 +79,23 @@ describe('a dump', () => {
     expect((await importTexts({ 'up.sql': migrations })).scenario).not.toContain('totals');
   });
 
+  test('gives the frequencies of a skewed column on one line, and none of an even one', async () => {
+    const zipf = Array.from({ length: 100 }, (_, i) => 0.123456 / (i + 1));
+    const restore = (column, distinct, frequencies) =>
+      `SELECT * FROM pg_catalog.pg_restore_attribute_stats('schemaname', 'public', 'relname', 't',
+        'attname', '${column}', 'n_distinct', '${distinct}'::real,
+        'most_common_freqs', '{${frequencies}}'::real[]);`;
+    const dump = `CREATE TABLE t (id int PRIMARY KEY, a int, b int); CREATE INDEX ON t (a, b);
+      ${restore('a', 5000, zipf)} ${restore('b', 3, [0.35, 0.33, 0.32])}`;
+    const { scenario } = await importTexts({ 'dump.sql': dump });
+    const { a, b } = parse(scenario).workload.statistics.t.columns;
+    const squares = (shares) => shares.reduce((sum, share) => sum + share * share, 0);
+    expect(a.frequencies).toHaveLength(20);
+    expect(squares(a.frequencies) / squares(zipf)).toBeGreaterThan(0.9);
+    expect(scenario).toContain('frequencies: [0.123, 0.0617, ');
+    expect(b).toEqual({ distinct: 3 });
+  });
+
   test('gives row counts and column aggregates, from data and from statistics', async () => {
     const { workload, postgresql } = parse((await importTexts({ 'dump.sql': DUMP })).scenario);
     expect(postgresql.version).toBe(18);

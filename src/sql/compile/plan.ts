@@ -74,7 +74,7 @@ export function shapeOf(plan: PlanNode): string {
   return `(${named}${below === '' ? '' : ` ${below}`})`;
 }
 
-/** The factor by which `selectivity_factor` has multiplied the rows that an index finds for a match. */
+/** The part of `selectivity_factor` that multiplies the rows of an index scan for a match. */
 export function selectivityFactorOf(node: PlanNode): number {
   return Number(node['Selectivity Factor'] ?? 1);
 }

@@ -8,14 +8,14 @@ import type {
   StatementRequest,
 } from '../compile/request.ts';
 import { quoted } from '../compile/tables/statistics.ts';
+import { parseSql } from '../parse/parser.ts';
 import { addLimits } from './limits.ts';
 import { type Bound, bind } from './parameters/bind.ts';
 import type { Contents } from './parameters/columns.ts';
+import { type Failure, prepare } from './parameters/infer-types.ts';
 import { literalHistograms } from './parameters/literal-ranges.ts';
 import { scaleEstimates } from './parameters/selectivity.ts';
 import { usesIn } from './parameters/uses.ts';
-import { parseSql } from '../parse/parser.ts';
-import { type Failure, prepare } from './parameters/infer-types.ts';
 import { ownPlan, plansIn } from './routines/explain.ts';
 import type { PlanningSession } from './session.ts';
 
@@ -92,7 +92,9 @@ async function planBound(
     return null;
   }
   const own = { ...statement, sql: text.sql, types, samples };
-  const plans = await withStatistics(session, statistics, () => planPrepared(session, own, at, true));
+  const plans = await withStatistics(session, statistics, () =>
+    planPrepared(session, own, at, true),
+  );
   if (plans !== null && match !== undefined) {
     for (const plan of [plans.generic, ...plans.custom]) scaleEstimates(plan, match);
   }

@@ -157,7 +157,14 @@ function wholeReachOf(
     const expected = rows > 0 ? Math.min(1, own / rows) : 0;
     if (next !== undefined && hasRange) {
       const first = next.runsOn ? before : 0;
-      part = ranged(part, bounds, { distinct: next.distinct, first }, environment, expected, factor);
+      part = ranged(
+        part,
+        bounds,
+        { distinct: next.distinct, first },
+        environment,
+        expected,
+        factor,
+      );
     }
     if (part === undefined) return undefined;
     const first = part.from * rows;

@@ -82,7 +82,13 @@ export class ScanCompiler {
       case 'Tid Scan':
         return { kind: 'rows', ...common, rows: this.places(node) };
       case 'Bitmap Heap Scan':
-        return { kind: 'bitmap heap', ...common, ...sized, kept, bitmap: this.bitmap(table, below!) };
+        return {
+          kind: 'bitmap heap',
+          ...common,
+          ...sized,
+          kept,
+          bitmap: this.bitmap(table, below!),
+        };
       default: {
         if (!hasTree(table, node)) {
           const bitmap = this.someRows(table, node, rows);
@@ -182,8 +188,11 @@ export class ScanCompiler {
     const factor = selectivityFactorOf(node);
     const share = expected / factor / Math.max(1, scanned);
     const { selectivity, ...usual } = ginQuery(gin.columns, node['Index Cond'] ?? '', share);
-    const frequencies = usual.frequencies.map((each) => (each < 1 ? Math.min(1, each * factor) : each));
-    const rows = selectivity === null ? expected : Math.max(1, Math.max(1, selectivity * scanned) * factor);
+    const frequencies = usual.frequencies.map((each) =>
+      each < 1 ? Math.min(1, each * factor) : each,
+    );
+    const rows =
+      selectivity === null ? expected : Math.max(1, Math.max(1, selectivity * scanned) * factor);
     return { ...found, expected: rows, gin: { number: gin.number, frequencies } };
   }
 

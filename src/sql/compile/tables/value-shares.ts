@@ -13,7 +13,10 @@ export class ValueShares {
   /** The share of rows before each frequent value, and before the first other one. */
   private readonly starts: number[] = [0];
 
-  constructor(distinct: number, facts?: Partial<Pick<ColumnFacts, 'frequencies' | 'nullFraction'>>) {
+  constructor(
+    distinct: number,
+    facts?: Partial<Pick<ColumnFacts, 'frequencies' | 'nullFraction'>>,
+  ) {
     this.distinct = Math.max(1, Math.floor(distinct));
     this.total = 1 - (facts?.nullFraction ?? 0);
     const given = (facts?.frequencies ?? []).slice(0, this.distinct);

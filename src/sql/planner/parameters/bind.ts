@@ -15,12 +15,18 @@ import type { PlanningSession } from '../session.ts';
 import { type Contents, clockOf, factsOf, isSame, sharesOf } from './columns.ts';
 import { guessFor, mainUse } from './draws.ts';
 import { searchedColumns } from './equalities.ts';
+import { type Failure, inferTypes } from './infer-types.ts';
 import { literalHistograms } from './literal-ranges.ts';
 import { type PredicateValue, predicateValues } from './partial-indexes.ts';
 import { ageValue, isSizing } from './ranges.ts';
 import { LIST_LENGTH, type ScaledMatch, type Scaling, scalingOf } from './selectivity.ts';
-import { type Failure, inferTypes } from './infer-types.ts';
-import { evenStatistics, isGuessedNull, NULL_SHARE, skewedStatistics, statisticsFor } from './statistics.ts';
+import {
+  evenStatistics,
+  isGuessedNull,
+  NULL_SHARE,
+  skewedStatistics,
+  statisticsFor,
+} from './statistics.ts';
 import { isSquashed, type Rewritten, rewrite } from './text.ts';
 import { type Met, type Use, type Uses, usesIn } from './uses.ts';
 import { describeType, nthValue, type SqlType } from './values.ts';
@@ -266,7 +272,7 @@ class Binder {
     return isList;
   }
 
-  /** Replaces a parameter by a partial index's constant or by an interval. Returns true if it did. */
+  /** Replaces a parameter by a partial index's constant or an interval. Returns true if it did. */
   private fix({ number, age, isArray }: Use, type: SqlType, factor: number): boolean {
     const typed = (value: string) => `CAST(${quoted(value)} AS ${type.name})`;
     const predicate = this.predicates.get(number);

@@ -24,7 +24,10 @@ export function factsOf({ catalog, facts }: Contents, table: CatalogTable): Tabl
   return table.kind === 'p' ? wholeFacts(catalog, facts, table) : factsFor(catalog, facts, table);
 }
 
-export function columnFactsOf(contents: Contents, { source, column }: Met): ColumnFacts | undefined {
+export function columnFactsOf(
+  contents: Contents,
+  { source, column }: Met,
+): ColumnFacts | undefined {
   return factsOf(contents, source.table)?.columns[column.name];
 }
 
@@ -75,10 +78,11 @@ export function effectiveCountOf(contents: Contents, met: Met): number {
   return 1 / shares.meanShare(shares.frequent.map((share) => share / shares.total));
 }
 
-/** Whether the column at a 1-based position is compared with one value, or joined to such a column. */
+/** Whether the column at a 1-based position equals one value, directly or through a join. */
 function isFixed(source: Source, place: number, { comparisons, joins }: Uses): boolean {
   const met = { source, column: source.table.columns[place - 1]! };
-  const isEqual = (to: Met) => comparisons.some((each) => each.role === 'equal' && isSame(each, to));
+  const isEqual = (to: Met) =>
+    comparisons.some((each) => each.role === 'equal' && isSame(each, to));
   return isEqual(met) || joins.some(([one, other]) => isSame(one, met) && isEqual(other));
 }
 

@@ -56,7 +56,10 @@ function written({ role, isUpsert }: Use, met: Met, contents: Contents): Guess {
   const isInKey = table.indexes.some(({ unique, columns }) => unique && columns.includes(place));
   if (parent !== undefined || (isInKey && isUpsert)) {
     if (isNew) return { source, written, note };
-    const chances = popularityOf(sharesOf(contents, met).isSkewed ? met : (parent ?? met), contents);
+    const chances = popularityOf(
+      sharesOf(contents, met).isSkewed ? met : (parent ?? met),
+      contents,
+    );
     return { source, written, note, isKey: true, ...(chances && { chances }) };
   }
   return { source, written, note: isNew ? `a new value of ${nameOf(met)}` : null };
@@ -71,4 +74,3 @@ function parentOf({ source, column }: Met, { tables }: Catalog): Met | undefined
   const referenced = table.columns[key.referenced[key.columns.indexOf(place)]! - 1]!;
   return { source: { alias: table.name, table }, column: referenced };
 }
-

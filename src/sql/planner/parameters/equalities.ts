@@ -1,4 +1,4 @@
-/** Parameters that are compared for equality: which values are drawn, and how many rows they have. */
+/** Parameters in equalities: which values are drawn, and how many rows they have. */
 import { pow } from '../../../kernel/index.ts';
 import type { ParameterDraw } from '../../compile/parameters.ts';
 import { tableName } from '../../compile/tables/catalog.ts';
@@ -10,7 +10,7 @@ import type { Met, Uses } from './uses.ts';
 const STEEPEST = 4;
 const BISECTIONS = 40;
 
-/** Returns the columns in which a value compared with `met` finds several rows, through joins too. */
+/** Returns the columns in which a value for `met` finds several rows, through joins too. */
 export function searchedColumns(met: Met, found: Uses): Met[] {
   return equalColumns(met, found).filter(({ source }) => !isLookedUp(source, found));
 }
@@ -25,7 +25,7 @@ function equalColumns(met: Met, { joins }: Uses): Met[] {
   return all;
 }
 
-/** Returns the probabilities of a key's first values, by the largest skewed table that refers to it. */
+/** Returns the probabilities of a key's first values, by its largest skewed referring table. */
 export function popularityOf(met: Met, contents: Contents): number[] | undefined {
   const own = sharesOf(contents, met);
   if (own.isSkewed) return chancesOf(own, 1);

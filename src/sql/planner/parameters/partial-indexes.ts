@@ -51,7 +51,11 @@ export function predicateValues(
 }
 
 /** Counts the leading columns of an index that the statement searches or sorts by. */
-function leadingKeys({ table }: Source, index: CatalogIndex, searched: ReadonlySet<string>): number {
+function leadingKeys(
+  { table }: Source,
+  index: CatalogIndex,
+  searched: ReadonlySet<string>,
+): number {
   const missing = index.columns.findIndex(
     (place) => place > 0 && !searched.has(table.columns[place - 1]!.name),
   );

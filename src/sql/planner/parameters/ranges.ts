@@ -1,5 +1,6 @@
 /** Parameters that bound a range, as values of the column or as intervals before now. */
 import { counted } from '../../../kernel/format.ts';
+import type { Age } from './ages.ts';
 import {
   type Contents,
   clockOf,
@@ -9,7 +10,6 @@ import {
   nowOf,
   rowsAfterEqualities,
 } from './columns.ts';
-import type { Age } from './ages.ts';
 import { anyValue, between, type Guess } from './guess.ts';
 import type { Met, ParameterRole, Use, Uses } from './uses.ts';
 import type { SqlType } from './values.ts';
@@ -36,7 +36,8 @@ function hasOtherBound(role: ParameterRole, met: Met, { comparisons }: Uses): bo
 
 function partnerOf(use: Use, met: Met, { uses }: Uses): Use | undefined {
   return uses.find(
-    (each) => each.role === opposite(use.role) && isSame(each.met, met) && each.number !== use.number,
+    (each) =>
+      each.role === opposite(use.role) && isSame(each.met, met) && each.number !== use.number,
   );
 }
 

@@ -106,7 +106,10 @@ function knobOf(use: Use, open: readonly Use[], found: Uses, contents: Contents)
     return {
       kind: 'equality',
       uses: on((each) => each.role === 'equal'),
-      limits: [(first === met ? 1 : count) / rowsAfterEqualities(first.source, found, contents), count],
+      limits: [
+        (first === met ? 1 : count) / rowsAfterEqualities(first.source, found, contents),
+        count,
+      ],
       isIndexed: isIndexed(first, found),
       priority: sharesOf(contents, first).distinct,
     };
@@ -140,7 +143,10 @@ function listKnob(lists: readonly Use[]): Knob[] {
 export function scaleEstimates(node: PlanNode, match: ScaledMatch): number {
   const { column, source } = match.met;
   const written = node as Record<string, unknown>;
-  const mentions = (key: string) => String(written[key] ?? '').split(/\W+/).includes(column.name);
+  const mentions = (key: string) =>
+    String(written[key] ?? '')
+      .split(/\W+/)
+      .includes(column.name);
   const below = new Map((node.Plans ?? []).map((each) => [each, scaleEstimates(each, match)]));
   const isScan = node.Alias?.replace(/_\d+$/, '') === source.alias.replace(/_\d+$/, '');
   const isSearch = mentions('Index Cond') && (isScan || node.Alias === undefined);

@@ -145,7 +145,11 @@ describe("a parameter in the predicate of a partial index takes the predicate's 
       [claim('kind = ANY($1)'), {}, 'kinds'],
       [claim('kind IN ($1 /*, ... */)'), {}, 'kinds'],
       [claim('is_sent = $1', 'id'), {}, 'unsent'],
-      [`WITH c AS (${claim('stage = $1')}) DELETE FROM tasks USING c WHERE c.id = tasks.id`, {}, 'staged'],
+      [
+        `WITH c AS (${claim('stage = $1')}) DELETE FROM tasks USING c WHERE c.id = tasks.id`,
+        {},
+        'staged',
+      ],
       ['SELECT * FROM tasks WHERE stage = $1 ORDER BY due LIMIT 5', {}, 'staged'],
     ] as const;
     const { plans } = await load(cases);
