@@ -79,7 +79,7 @@ describe('a dump', () => {
     expect((await importTexts({ 'up.sql': migrations })).scenario).not.toContain('totals');
   });
 
-  test('gives the frequencies of a skewed column on one line, and none of an even one', async () => {
+  test('gives the frequencies of a skewed column on one line, none of an even one', async () => {
     const zipf = Array.from({ length: 100 }, (_, i) => 0.123456 / (i + 1));
     const restore = (column, distinct, frequencies) =>
       `SELECT * FROM pg_catalog.pg_restore_attribute_stats('schemaname', 'public', 'relname', 't',

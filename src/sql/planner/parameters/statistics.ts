@@ -59,7 +59,8 @@ export function histogram(
   const places = type.name === 'date' ? dayBounds(count, clock) : even;
   const bounds = places.map((place) => nthValue(type, place, clock)!);
   const { schema, name } = met.source.table;
-  const own = `'attname', ${text(met.column.name)}, 'histogram_bounds', ${text(arrayLiteral(bounds))}`;
+  const listed = text(arrayLiteral(bounds));
+  const own = `'attname', ${text(met.column.name)}, 'histogram_bounds', ${listed}`;
   // A range takes all values to be equally frequent.
   const alike = columnFactsOf(contents, met)?.frequencies ? `, ${common([bounds[0]!], [0])}` : '';
   return [restore(schema, name, own + alike)];
