@@ -82,6 +82,8 @@ export interface RunMark {
 export interface StatementResult {
   server: string;
   query: string;
+  /** The name in `-- name: NAME` above it, if it has one. */
+  name?: string;
   /** The transactions that contain the statement. */
   transactions: string[];
   /** Successful executions. All other figures, except `errors`, are of these. */
@@ -96,6 +98,25 @@ export interface StatementResult {
   buffersHit: number | null;
   buffersRead: number | null;
   walBytes: number | null;
+  /** Not in the JSON. */
+  times?: StatementTimes;
+}
+
+/** Where the time of all calls of a statement went, in seconds. */
+export interface StatementTimes {
+  /** Elapsed times, as in pg_stat_statements. Waiting for locks and I/O is part of execution. */
+  execution: number;
+  waiting: number;
+  planning: number;
+  /** The CPU time that was charged, on the reference CPU and without the cost of cold caches. */
+  executionCpu: number;
+  planningCpu: number;
+  overheadCpu: number;
+  /** The time for rows and pages before any fitted factor: in all, and the most in one call. */
+  rowCpu: number;
+  mostRowCpu: number;
+  /** The number of calls that were planned. */
+  plans: number;
 }
 
 /** An acknowledged commit that is missing from the surviving timeline. */

@@ -131,6 +131,8 @@ export class Server implements Listener<WireMessage> {
   takesSessions = true;
   /** Transactions that have written and not ended. */
   activeTransactions = 0;
+  /** A backend that starts before this time stands for one that has long had its plans. */
+  plansAreCachedUntil = 0;
   /** Waits for heavyweight locks, and deadlocks found, since the beginning of the run. */
   lockWaits = 0;
   deadlocks = 0;

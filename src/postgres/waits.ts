@@ -4,6 +4,7 @@
  * shares add up to one.
  */
 import type { Nanoseconds } from '../kernel/index.ts';
+import { StatementCpu } from './executor/statement-costs.ts';
 
 /** Names from version 18's pg_wait_events. Some metrics use the older spellings. */
 export const WAIT_EVENTS = [
@@ -135,6 +136,11 @@ export class WaitState {
   onChange: (() => void) | null = null;
   /** The WAL that the process has inserted for table pages (instrument.c: pgWalUsage). */
   walBytes = 0;
+  /** The time that it has spent in any state but CPU. */
+  waited: Nanoseconds = 0;
+  cpu = new StatementCpu();
+  /** The value of `buffers.reads` at the last call of `charged`. */
+  private readsCharged = 0;
   private readonly clock: { readonly now: Nanoseconds };
   private readonly total: Float64Array;
   private event: number;
@@ -159,9 +165,17 @@ export class WaitState {
   /** Switches to `event` and adds the elapsed time to the previous one, which may be the same. */
   now(event: number): void {
     this.total[this.event]! += this.clock.now - this.since;
+    if (this.event !== CPU) this.waited += this.clock.now - this.since;
     this.event = event;
     this.since = this.clock.now;
     if (this.onChange !== null) this.onChange();
+  }
+
+  /** Returns the CPU time to charge for `time` of work on rows and pages since the last call. */
+  charged(time: Nanoseconds): Nanoseconds {
+    const reads = this.buffers.reads - this.readsCharged;
+    this.readsCharged = this.buffers.reads;
+    return this.cpu.scaled(time, reads);
   }
 
   settle(from: Nanoseconds = this.since): void {

@@ -44,7 +44,7 @@ function runOf(run: RunResult): Record<string, unknown> {
     series: sorted(run.series),
     events: run.events,
     ...(run.marks ? { marks: run.marks } : {}),
-    ...(run.statements ? { statements: run.statements } : {}),
+    ...(run.statements ? { statements: run.statements.map(({ times, ...rest }) => rest) } : {}),
     ...(run.outages.length > 0 ? { outages: run.outages } : {}),
     losses: run.losses,
     ...(run.lawsBroken.length > 0 ? { lawsBroken: run.lawsBroken } : {}),

@@ -155,6 +155,10 @@ export interface StartState {
   readonly areImagesLogged?: true;
   /** Present if a primary starts as if it had long been under its load. */
   readonly isSteady?: boolean;
+  /** With `isSteady`: the time since the last checkpoint began; absent for a typical moment. */
+  readonly sinceCheckpoint?: Nanoseconds;
+  /** The first connections have already prepared and planned their statements. */
+  readonly arePlansCached?: true;
   /** Present if the host starts without burst credits. */
   readonly hasNoCredits?: boolean;
 }

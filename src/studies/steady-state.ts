@@ -4,7 +4,14 @@ import type { Changes } from './simulator.ts';
 import { changesTo, copyOf, entriesAt, mapAt, remove, type Values } from './size/values.ts';
 
 /** The keys of `start` that describe a state which a lasting load wears off. */
-const TRANSIENT = ['buffers', 'os_cache', 'full_page_images', 'steady', 'burst_credits'];
+const TRANSIENT = [
+  'buffers',
+  'os_cache',
+  'full_page_images',
+  'steady',
+  'since_checkpoint',
+  'burst_credits',
+];
 
 /**
  * Returns the changes that start `run` as after a long time under its load: with warm caches, dirty

@@ -4,7 +4,7 @@ import type { Statement, Verb } from '../../postgres/protocol/statement.ts';
 import type { StatementExecution } from '../../postgres/protocol/statement-meter.ts';
 import { textOf } from '../../postgres/protocol/statement-text.ts';
 import type { Observed } from '../observed.ts';
-import type { StatementResult } from '../result.ts';
+import type { StatementResult, StatementTimes } from '../result.ts';
 
 /** A result keeps at most this many statements: those with the highest total time. */
 const MOST_STATEMENTS = 500;
@@ -25,12 +25,35 @@ export class StatementTotals {
   hits = 0;
   reads = 0;
   walBytes = 0;
+  readonly name: string | undefined;
+  private waitTime: Nanoseconds = 0;
+  private planningTime: Nanoseconds = 0;
+  private plans = 0;
+  private readonly cpu = { execution: 0, planning: 0, overhead: 0, rows: 0, mostRows: 0 };
 
-  constructor(query: string) {
+  constructor(query: string, name?: string) {
     this.query = query;
+    this.name = name;
   }
 
-  add({ time, executionTime, rows, hits, reads, walBytes }: StatementExecution): void {
+  get times(): StatementTimes {
+    const { cpu } = this;
+    return {
+      execution: toSeconds(this.executionTime),
+      waiting: toSeconds(this.waitTime),
+      planning: toSeconds(this.planningTime),
+      executionCpu: toSeconds(cpu.execution),
+      planningCpu: toSeconds(cpu.planning),
+      overheadCpu: toSeconds(cpu.overhead),
+      rowCpu: toSeconds(cpu.rows),
+      mostRowCpu: toSeconds(cpu.mostRows),
+      plans: this.plans,
+    };
+  }
+
+  add(execution: StatementExecution): void {
+    const { time, executionTime, rows, hits, reads, walBytes } = execution;
+    this.addTimes(execution);
     this.calls++;
     this.time += time;
     if (time > this.maxTime) this.maxTime = time;
@@ -42,9 +65,21 @@ export class StatementTotals {
     this.reads += reads;
     this.walBytes += walBytes;
   }
+
+  private addTimes({ waitTime, planningTime, cpu: own }: StatementExecution): void {
+    const { cpu } = this;
+    this.waitTime += waitTime;
+    this.planningTime += planningTime;
+    if (own.planning > 0) this.plans++;
+    cpu.execution += own.execution;
+    cpu.planning += own.planning;
+    cpu.overhead += own.overhead + own.commit;
+    cpu.rows += own.rowTime;
+    if (own.rowTime > cpu.mostRows) cpu.mostRows = own.rowTime;
+  }
 }
 
-/** One server's statements. Those with the same text share their totals. */
+/** One server's statements. Those with the same text and name share their totals. */
 class ServerStatements {
   readonly byText = new Map<string, StatementTotals>();
   /** Avoids building the text. The key is a statement's origin, else its table, else null. */
@@ -58,8 +93,10 @@ class ServerStatements {
       if (candidates[i]!.verb === verb) return candidates[i]!.totals;
     }
     const query = queryOf(statement);
-    const totals = this.byText.get(query) ?? new StatementTotals(query);
-    this.byText.set(query, totals);
+    const name = statement.origin?.name;
+    const text = name === undefined ? query : `${name}\n${query}`;
+    const totals = this.byText.get(text) ?? new StatementTotals(query, name);
+    this.byText.set(text, totals);
     this.known.set(key, [...candidates, { verb, totals }]);
     return totals;
   }
@@ -132,7 +169,7 @@ export class Statements {
   }
 
   private resultOf(server: string, totals: StatementTotals): StatementResult {
-    const { query, calls, errors, time, maxTime } = totals;
+    const { query, name, calls, errors, time, maxTime } = totals;
     const known = (value: number) => (Number.isNaN(value) ? null : value);
     const senders = this.run.transactions.filter(({ index }) =>
       totals.transactions.includes(index),
@@ -140,7 +177,8 @@ export class Statements {
     return {
       server,
       query,
-      transactions: senders.map(({ name }) => name),
+      ...(name !== undefined && { name }),
+      transactions: senders.map((each) => each.name),
       calls,
       errors,
       totalTime: toSeconds(time),
@@ -150,6 +188,7 @@ export class Statements {
       buffersHit: known(totals.hits),
       buffersRead: known(totals.reads),
       walBytes: known(totals.walBytes),
+      times: totals.times,
     };
   }
 }

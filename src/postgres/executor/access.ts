@@ -359,7 +359,7 @@ class IndexScan {
     const { host, group } = this.scanner.server;
     const time = Math.round(this.account.due);
     this.account.due = 0;
-    return host.cpu.serve(time, group);
+    return host.cpu.serve(this.scanner.wait.charged(time), group);
   }
 
   private isVisible(block: number): boolean {

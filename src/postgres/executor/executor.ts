@@ -220,14 +220,14 @@ export class Executor implements RowChanger {
       if (cancellation !== null) return cancellation;
       this.log();
     }
-    if (this.owed > 0) yield server.host.cpu.serve(Math.round(this.owed), server.group);
+    if (this.owed > 0) yield this.spend(this.owed);
     if (this.mustWaitForWal()) yield* this.makeRoom();
     return null;
   }
 
   /** Locks and processes the statement's rows one at a time. */
   private *eachRow(statement: Statement): Finishing {
-    const { host, group, storage } = this.server;
+    const { storage } = this.server;
     const further = furtherRow(statement, this.server.costs);
     let due = 0;
     for (const key of keysOf(statement, storage.tables[statement.relation!.index]!)) {
@@ -235,12 +235,17 @@ export class Executor implements RowChanger {
       if (error !== null) return error;
       due += further;
       if (due < SLICE) continue;
-      yield host.cpu.serve(Math.round(due), group);
+      yield this.spend(due);
       due = 0;
       if (this.transaction.cancellation !== null) return this.transaction.cancellation;
     }
-    if (due >= 1) yield host.cpu.serve(Math.round(due), group);
+    if (due >= 1) yield this.spend(due);
     return this.transaction.cancellation;
+  }
+
+  /** Runs for the CPU time of some work on rows and pages. */
+  private spend(time: number): undefined {
+    return this.server.host.cpu.serve(this.wait.charged(Math.round(time)), this.server.group);
   }
 
   /** With the table locked, handles the row and then its pages. Returns true if done. */

@@ -94,7 +94,10 @@ function* checkRow(
     executor.wait.buffers.accesses++; // AfterTriggerExecute fetches the changed row again
     const own = check.refuses === 'none' ? 'foreignKey' : 'referenced';
     const planning = check.isPlanned ? costs.furtherRow('foreignKeyPlanned') : 0;
-    yield host.cpu.serve(Math.round(costs.furtherRow(own) + planning), group);
+    yield host.cpu.serve(
+      executor.wait.charged(Math.round(costs.furtherRow(own) + planning)),
+      group,
+    );
     const error = yield* execute(executor, statement);
     if (error !== null) return error;
     if (check.refuses === null) continue;

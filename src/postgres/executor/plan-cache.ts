@@ -59,10 +59,16 @@ export function plannerCost({ planning, prepared }: Statement, costs: Costs): Na
 
 export class PlanCache {
   private readonly executions = new Map<PlanSource, number>();
+  private readonly isSettled: boolean;
+
+  /** `isSettled` starts it as after many executions of every statement. */
+  constructor(isSettled = false) {
+    this.isSettled = isSettled;
+  }
 
   /** Returns a prepared statement as this backend executes it this time. */
   choose(statement: Statement, { source, custom }: StatementPlanning): Statement {
-    const before = this.executions.get(source) ?? 0;
+    const before = this.executions.get(source) ?? (this.isSettled ? source.customPlans + 1 : 0);
     if (before > source.customPlans) return source.keepsGeneric ? statement : planned(statement);
     this.executions.set(source, before + 1);
     if (before < source.customPlans) return planned(statement, custom?.());

@@ -125,10 +125,10 @@ export class RoutineRunner {
   }
 
   *pay(): Running {
-    const { server, transaction } = this.executor;
+    const { server, transaction, wait } = this.executor;
     const time = Math.round(this.owed);
     this.owed = 0;
-    if (time > 0) yield server.host.cpu.serve(time, server.group);
+    if (time > 0) yield server.host.cpu.serve(wait.charged(time), server.group);
     return transaction.cancellation;
   }
 

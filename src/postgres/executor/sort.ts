@@ -13,6 +13,7 @@ import { ln, type Nanoseconds } from '../../kernel/index.ts';
 import type { BackendMemory } from '../memory.ts';
 import type { Statement } from '../protocol/statement.ts';
 import type { Server } from '../server.ts';
+import type { WaitState } from '../waits.ts';
 
 const TUPLE_HEADER_BYTES = 16;
 const CHUNK_HEADER_BYTES = 16;
@@ -84,11 +85,11 @@ export class StatementSort {
   }
 
   /** Charges the sort's CPU time, then frees its memory. */
-  *finish(): Generator<undefined, void, undefined> {
+  *finish(wait: WaitState): Generator<undefined, void, undefined> {
     const { host, group } = this.server;
     const { time } = this;
     this.time = 0;
-    yield host.cpu.serve(time, group);
+    yield host.cpu.serve(wait.charged(time), group);
     this.memory.freeWorkMemory();
   }
 }

@@ -27,6 +27,8 @@ export class StatementCpu {
   /** The time charged for planning, and for everything else before the executor starts. */
   planning: Nanoseconds = 0;
   overhead: Nanoseconds = 0;
+  /** The time charged for a commit. */
+  commit: Nanoseconds = 0;
   private costs: StatementCosts | null = null;
   private pageRead: Nanoseconds = 0;
 
@@ -44,11 +46,18 @@ export class StatementCpu {
     this.costs = costs;
     this.pageRead = pageRead;
     this.rowTime = 0;
+    this.commit = 0;
     const factor = costs === null ? 1 : costs.overheadFactor;
     this.planning = planning > 0 ? (costs?.planning ?? factor * planning) : 0;
     this.execution = costs?.startup ?? factor * startup;
     this.overhead = factor * Math.max(0, whole - planning - startup);
     return costs === null ? whole : Math.round(this.overhead + this.planning + this.execution);
+  }
+
+  /** Returns the time to charge for a commit that takes `time` on the reference host. */
+  committing(time: Nanoseconds): Nanoseconds {
+    this.commit = Math.round(time * (this.costs?.overheadFactor ?? 1));
+    return this.commit;
   }
 
   /** Returns the time to charge for `time` of work on rows and pages, which read `reads` pages. */

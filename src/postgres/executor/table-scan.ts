@@ -62,11 +62,11 @@ export function* scanTable(
     if (--left <= 0) return false;
     if (scanner.transaction.cancellation !== null) return false;
     if (account.due < SLICE) return true;
-    yield host.cpu.serve(Math.round(account.due), group);
+    yield host.cpu.serve(scanner.wait.charged(Math.round(account.due)), group);
     account.due = 0;
     return true;
   });
-  if (account.due >= 1) yield host.cpu.serve(Math.round(account.due), group);
+  if (account.due >= 1) yield host.cpu.serve(scanner.wait.charged(Math.round(account.due)), group);
 }
 
 /** Pins a page so that standby replay waits for the reader. Returns the buffer, or MISS. */

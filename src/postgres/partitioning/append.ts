@@ -95,7 +95,7 @@ export function* eachPart(executor: PartsExecutor, { details, prepared }: Statem
   const time = Math.round(each * slowerAmong(details!.parts.length));
   for (const part of details!.parts) {
     if (!partitions.isAttached(part.relation!.index, true, executor.transaction.xid)) continue;
-    yield host.cpu.serve(time, group);
+    yield host.cpu.serve(executor.wait.charged(time), group);
     const error = executor.begin(part) ? null : yield* executor.finish(part);
     if (error !== null) return error;
   }

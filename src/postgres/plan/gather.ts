@@ -144,6 +144,7 @@ class Gather {
     const { leader, node, queue } = this;
     const { server } = leader;
     const wait = new WaitTimes(server.context.sim).enter(CPU);
+    wait.cpu = leader.wait.cpu;
     try {
       yield server.host.cpu.serve(Math.round(server.costs.furtherRow('worker')), server.group);
       const gather = this;

@@ -326,7 +326,7 @@ export class PlanRunner implements Scanner {
     if (account.due < least) return;
     const time = Math.round(account.due);
     account.due = 0;
-    yield server.host.cpu.serve(time, server.group);
+    yield server.host.cpu.serve(this.wait.charged(time), server.group);
   }
 
   /** Rounds a fractional row count down and carries the remainder to the node's next call. */

@@ -1,5 +1,4 @@
 /** Runs a backend's plan-tree statements and accounts each statement's usage. */
-import { plannerCost, planningCost } from '../executor/plan-cache.ts';
 import { ACCESS_SHARE, type LockMode, ROW_EXCLUSIVE } from '../locking/lock-modes.ts';
 import type { LockOwner } from '../locking/lock-table.ts';
 import type { BackendMemory } from '../memory.ts';
@@ -68,21 +67,17 @@ export class PlannedStatements implements PlanHost {
     this.memory = memory;
   }
 
-  /** Splits the time since the statement arrived between planning, execution and `transport`. */
-  parsed(statement: Statement, isFirst: boolean, transport: number): void {
-    const { verb, prepared, usage } = statement;
+  /** Divides the time of a statement's first CPU burst between planning, execution and the rest. */
+  parsed(usage: StatementUsage, isFirst: boolean): void {
     const { costs, context } = this.server;
     const { before } = this;
+    const { overhead, planning, execution } = this.wait.cpu;
     const first = isFirst ? costs.firstQuery : 0;
-    const burst = costs.statement(verb, prepared) + planningCost(statement, costs);
-    const slowness = (context.sim.now - before.at) / (burst + first + transport || 1);
-    const planner =
-      (prepared ? 0 : costs.planner(verb) + plannerCost(statement, costs)) + first * FIRST_PLANNING;
-    const executor = costs.executor(verb) + first * (1 - FIRST_PLANNING);
-    usage!.planning += Math.round(planner * slowness);
-    usage!.execution += Math.round(executor * slowness);
+    const slowness = (context.sim.now - before.at) / (overhead + planning + execution + first || 1);
+    usage.planning += Math.round((planning + first * FIRST_PLANNING) * slowness);
+    usage.execution += Math.round((execution + first * (1 - FIRST_PLANNING)) * slowness);
     before.parsedAt = context.sim.now;
-    before.planning = usage!.planning;
+    before.planning = usage.planning;
   }
 
   /** The planning time that `usage` has gained since `parsed`. */

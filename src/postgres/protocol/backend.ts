@@ -16,7 +16,7 @@ import {
 } from '../../kernel/index.ts';
 import { Cursors, isOfCursors } from '../commands/cursors.ts';
 import { Executor } from '../executor/executor.ts';
-import { PlanCache, planningCost } from '../executor/plan-cache.ts';
+import { PlanCache, plannerCost, planningCost } from '../executor/plan-cache.ts';
 import { reportResult } from '../executor/result-row.ts';
 import { applyEffects, lockNotifyQueue } from '../executor/session-effects.ts';
 import { StatementSort } from '../executor/sort.ts';
@@ -84,7 +84,7 @@ export class Backend implements LockClient {
   private readonly sort: StatementSort;
   private readonly meter: StatementMeter;
   private readonly parents = new ParentSearch(this);
-  private readonly plans = new PlanCache();
+  private readonly plans: PlanCache;
   private readonly client = new IdleClient();
   readonly owner: LockOwner;
   readonly transaction: Transaction;
@@ -106,6 +106,7 @@ export class Backend implements LockClient {
     this.transaction = new Transaction(server, this.proc, this.owner, this.wait);
     this.executor = new Executor(this);
     this.executor.routines.backend = this;
+    this.plans = new PlanCache(server.context.sim.now < server.plansAreCachedUntil);
     this.meter = new StatementMeter(this.executor);
     this.cursors = new Cursors(this.executor);
     this.sort = new StatementSort(server, this.memory);
@@ -148,7 +149,7 @@ export class Backend implements LockClient {
             : this.execute(statement);
           if (rest === 'the rest') {
             const error = yield* this.finish(statement);
-            if (this.sort.isPending) yield* this.sort.finish();
+            if (this.sort.isPending) yield* this.sort.finish(this.wait);
             rest = this.executed(error, statement.verb);
           }
           if (contention.mustWait(transaction.hasXid)) yield* contention.waitForLocks();
@@ -339,11 +340,17 @@ export class Backend implements LockClient {
     // One read and one write of the socket serve a whole batch.
     const isShared = this.batch !== null && this.batch.batch.started.length > 1;
     const socket = isShared ? -Math.round(costs.message) : this.transportCost;
-    const cost =
-      Math.max(0, costs.statement(verb, prepared) + socket) + planningCost(statement, costs);
-    if (verb === 'commit') return hasXid && !isAborted ? cost + costs.commit : cost;
-    const commit = statement.commit !== null && !inBlock ? costs.commit : 0;
+    const { cpu } = this.wait;
+    const cost = cpu.begin(
+      statement.origin?.costs ?? null,
+      Math.max(0, costs.statement(verb, prepared) + socket) + planningCost(statement, costs),
+      prepared ? 0 : costs.planner(verb) + plannerCost(statement, costs),
+      costs.executor(verb),
+      costs.pageRead,
+    );
+    if (verb === 'commit') return hasXid && !isAborted ? cost + cpu.committing(costs.commit) : cost;
     if (!takesSnapshot(statement)) return cost;
+    const commit = statement.commit !== null && !inBlock ? cpu.committing(costs.commit) : 0;
     const misses = cacheMissCost(this.server, statement);
     return cost + misses + this.beginQuery() + commit + this.parents.begin(statement);
   }
@@ -364,7 +371,7 @@ export class Backend implements LockClient {
   private execute(statement: Statement): Rest {
     const { transaction } = this;
     if (statement.usage !== null) {
-      this.executor.planned.parsed(statement, this.queries === 1, this.transportCost);
+      this.executor.planned.parsed(statement.usage, this.queries === 1);
     }
     const error = refusalOf(this, statement);
     this.answer = COMPLETE;

@@ -5,7 +5,7 @@
 import type { Nanoseconds } from '../../kernel/index.ts';
 import { isThere } from '../executor/conflicts.ts';
 import type { Executor } from '../executor/executor.ts';
-import { planningCost } from '../executor/plan-cache.ts';
+import type { StatementCpu } from '../executor/statement-costs.ts';
 import type { Statement } from './statement.ts';
 
 /** The value of a figure that the model does not know. It makes every sum unknown too. */
@@ -17,6 +17,11 @@ export interface StatementExecution {
   readonly time: Nanoseconds;
   /** The executor's part of `time`, without message handling, planning and commit. */
   readonly executionTime: Nanoseconds;
+  /** The part of `executionTime` spent waiting for locks or I/O. */
+  readonly waitTime: Nanoseconds;
+  readonly planningTime: Nanoseconds;
+  /** The CPU time that it was charged. */
+  readonly cpu: Readonly<StatementCpu>;
   readonly rows: number;
   readonly hits: number;
   readonly reads: number;
@@ -43,12 +48,24 @@ export class StatementMeter {
   /** The running statement; null between statements, and if there is no observer. */
   private statement: Statement | null = null;
   /** The clock and the backend's counters at the start of the statement. */
-  private readonly before = { at: 0, parsedAt: 0, changes: 0, accesses: 0, reads: 0, walBytes: 0 };
-  private readonly result = { time: 0, executionTime: 0, rows: 0, hits: 0, reads: 0, walBytes: 0 };
+  private readonly before = {
+    at: 0,
+    parsedAt: 0,
+    changes: 0,
+    accesses: 0,
+    reads: 0,
+    walBytes: 0,
+    waited: 0,
+  };
+  /** The executor's and the planner's shares of the statement's first CPU burst. */
+  private readonly shares = { execution: 0, planning: 0 };
+  private readonly result: { -readonly [Key in keyof StatementExecution]: StatementExecution[Key] };
 
   constructor(executor: Executor) {
     this.executor = executor;
     this.clock = executor.server.context.sim;
+    const times = { time: 0, executionTime: 0, waitTime: 0, planningTime: 0 };
+    this.result = { cpu: executor.wait.cpu, rows: 0, hits: 0, reads: 0, walBytes: 0, ...times };
   }
 
   /** Call when the statement arrives. */
@@ -64,25 +81,30 @@ export class StatementMeter {
     before.accesses = wait.buffers.accesses;
     before.reads = wait.buffers.reads;
     before.walBytes = wait.walBytes;
+    before.waited = wait.waited;
   }
 
   /** Call after the first CPU burst, which covers parsing, planning and starting the executor. */
   parsed(): void {
     this.before.parsedAt = this.clock.now;
+    const { overhead, planning, execution, commit } = this.executor.wait.cpu;
+    const burst = overhead + planning + execution + commit || 1;
+    this.shares.execution = execution / burst;
+    this.shares.planning = planning / burst;
   }
 
   /** Call before any commit. `isDelegated` means that other servers may have done the work. */
   executed(isDelegated: boolean): void {
     const { statement, before, result, executor } = this;
     if (statement === null) return;
-    const { buffers, walBytes } = executor.wait;
-    const { verb, prepared, usage } = statement;
-    const { costs } = executor.server;
-    const burst = costs.statement(verb, prepared) + planningCost(statement, costs);
-    const share = Math.min(1, costs.executor(verb) / (burst || 1));
+    const { buffers, walBytes, waited } = executor.wait;
+    const { usage } = statement;
     const planning = usage === null ? 0 : executor.planned.planningSinceParsed(usage);
+    const burst = before.parsedAt - before.at;
     const rest = Math.max(0, this.clock.now - before.parsedAt - planning);
-    result.executionTime = share * (before.parsedAt - before.at) + rest;
+    result.executionTime = this.shares.execution * burst + rest;
+    result.waitTime = Math.min(rest, waited - before.waited);
+    result.planningTime = this.shares.planning * burst + planning;
     if (isMaintenance(statement)) {
       result.rows = statement.verb === 'select' ? UNKNOWN : 0;
       result.hits = result.reads = result.walBytes = UNKNOWN;

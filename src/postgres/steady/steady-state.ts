@@ -13,14 +13,21 @@ import { residentPages, type WriteLoad } from './write-load.ts';
 /** The purposes of the independent draws for a page. */
 const DRAW = { changed: 1, imaged: 2, marked: 3, dirty: 4, cached: 5, age: 6 } as const;
 
-/** Call before the first event. `warmup` and `duration` are those of the run. */
+/**
+ * Call before the first event. `warmup` and `duration` are those of the run. Without
+ * `sinceCheckpoint`, it starts at a typical moment of the cycle.
+ */
 export function enterSteadyState(
   server: Server,
   load: WriteLoad,
   { warmup, duration }: { readonly warmup: Nanoseconds; readonly duration: Nanoseconds },
+  sinceCheckpoint?: Nanoseconds,
 ): void {
   const cycle = cycleSeconds(load, server.settings);
-  const phase = typicalPhase(load, cycle, toSeconds(warmup), toSeconds(duration - warmup));
+  const phase =
+    sinceCheckpoint === undefined
+      ? typicalPhase(load, cycle, toSeconds(warmup), toSeconds(duration - warmup))
+      : Math.min(cycle, toSeconds(sinceCheckpoint));
   assumeEarlierImages(server, load, phase);
   if (server.storage.isSeparated) return; // it writes no pages
   dirtyBuffers(server, load, cycle, phase);

@@ -6,6 +6,7 @@ import type { RunningVolume } from '../../components/storage/kind.ts';
 import type { Host } from '../../hardware/host.ts';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Simulation } from '../../kernel/index.ts';
+import { SECOND } from '../../kernel/time.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import type { PostgresSettings } from '../../postgres/guc/settings.ts';
 import { Server } from '../../postgres/server.ts';
@@ -19,6 +20,9 @@ import { SharedVolume } from '../../replication/shared-volume.ts';
 import type { Scenario, Server as ServerSpec } from '../../scenario/model.ts';
 import { createSlots } from './slots.ts';
 import type { PageUseOf } from './warm-start.ts';
+
+/** Connections that are made within this time stand for those that were open before the run. */
+const FIRST_CONNECTIONS = 2 * SECOND;
 
 export function buildInstances(
   context: ServerContext,
@@ -69,6 +73,7 @@ export function buildInstances(
     } else instance.data.bytes = databaseBytes;
     server.hba = spec.hba;
     if (start.areImagesLogged) server.wal.imagedRedoLsn = server.wal.redoLsn;
+    if (start.arePlansCached) server.plansAreCachedUntil = FIRST_CONNECTIONS;
     if (spec.semiSync !== null) commitAsMysql(instance, spec.semiSync);
     instances.set(name, instance);
   }

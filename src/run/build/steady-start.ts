@@ -27,7 +27,7 @@ export function startAsAsked(scenario: Scenario, build: (scenario: Scenario) => 
     for (const { name, start } of scenario.servers.values()) {
       const { server } = world.cluster.instances.get(name)!;
       const load = loads.get(name);
-      if (load) enterSteadyState(server, load, scenario);
+      if (load) enterSteadyState(server, load, scenario, start.sinceCheckpoint);
       if (!start.hasNoCredits) continue;
       server.host.disk.emptyCredits();
       world.network.cardOf(server.host).emptyCredits();

@@ -35,7 +35,8 @@ export function resolveProfile(
   written: string | ProfileFile | undefined,
   familySpeed: () => number = () => 1,
 ): Measured {
-  const given = (typeof written === 'string' ? fromFile(context, path, written) : written) ?? {};
+  const read = (typeof written === 'string' ? fromFile(context, path, written) : written) ?? {};
+  const given = besideFittedCosts(context, path, read);
   const { disk = {}, processor = {}, calibration } = given;
   const speed = hasStatementCosts(given) ? 1 : familySpeed();
   const checkError = calibration?.check_error ?? 0;
@@ -78,6 +79,21 @@ export function resolveProfile(
       streamBytesPerSecond: disk.stream,
       writeStreamBytesPerSecond: disk.write_stream,
     },
+  };
+}
+
+/** Costs that were fitted to a server's measurements already include what its profile measures. */
+function besideFittedCosts(context: Context, path: Path, given: ProfileFile): ProfileFile {
+  const fitted = context.file.workload.costs;
+  if (fitted === undefined || fitted.with_profile || !hasStatementCosts(given)) return given;
+  const why =
+    'has CPU costs that are ignored, because workload.costs was fitted without a profile and ' +
+    'they would count twice. If this is the profile of the measured server, run `pgherd fit`';
+  context.findings.warning('ignored-key', path, why, { atKey: true });
+  const { costs, calibration, processor, ...rest } = given;
+  return {
+    ...rest,
+    ...(processor?.scheduler && { processor: { scheduler: processor.scheduler } }),
   };
 }
 

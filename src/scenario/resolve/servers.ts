@@ -176,12 +176,17 @@ function startOf(context: Context, given: ServerFile): Server['start'] {
     ...context.file.start,
     ...given.start,
   };
-  const { steady, burst_credits } = { ...context.file.start, ...given.start };
+  const { steady, since_checkpoint, prepared_plans, burst_credits } = {
+    ...context.file.start,
+    ...given.start,
+  };
   const start = {
     buffers: buffers ?? 'warm',
     osCache: os_cache ?? 'warm',
     xidAge: xid_age ?? 0,
-    ...(steady && { isSteady: true }),
+    ...((steady || since_checkpoint !== undefined) && { isSteady: true }),
+    ...(since_checkpoint !== undefined && { sinceCheckpoint: since_checkpoint }),
+    ...(prepared_plans === 'cached' && { arePlansCached: true as const }),
     ...(burst_credits === 'empty' && { hasNoCredits: true }),
     ...(multixact_age && { multixactAge: multixact_age }),
     ...(multixact_members && { multixactMembers: multixact_members }),

@@ -183,6 +183,16 @@ const start = section('start', {
     'start a primary with the dirty pages, checkpoint in progress and full-page images of a ' +
       'server that has long been under this load, as measured by short pilot runs; default off',
   ),
+  since_checkpoint: optional(
+    duration,
+    'start as with `steady`, this long after a checkpoint began; default a moment at which ' +
+      'full-page images are logged at their mean rate',
+  ),
+  prepared_plans: optional(
+    word('none', 'cached'),
+    '`cached`: the first connections are past the five custom plans of each prepared ' +
+      'statement, like long-lived ones; default none',
+  ),
   burst_credits: optional(
     word('full', 'empty'),
     "the burst credits of the server's volume, and of its instance's volume and network " +
