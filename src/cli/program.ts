@@ -16,6 +16,7 @@ import { type NewOptions, newCommand } from './commands/new.ts';
 import { addPlay } from './commands/play.ts';
 import { MOST_RUNS, type RunOptions, refuse, runCommand } from './commands/run.ts';
 import { addSize } from './commands/size.ts';
+import { addVerify } from './commands/verify.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import { addExportOptions } from './exports.ts';
 import type { Io } from './io.ts';
@@ -137,6 +138,7 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
   addInsights(program, io, finish);
   addPlay(program, io, finish);
   addImport(program, io, finish);
+  addVerify(program, io, finish);
   addCalibrate(program, io, finish);
   addWorker(program, io, finish);
   addOthers(program, io, finish);

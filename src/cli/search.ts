@@ -28,6 +28,8 @@ export interface SearchOptions {
   json?: string;
   html?: string;
   quiet?: boolean;
+  /** False leaves out the scenario's own warnings. */
+  warns?: boolean;
 }
 
 /** A loaded scenario, ready to be searched. */
@@ -86,7 +88,8 @@ export async function withSearch(
   if (refusals.flat().length > 0)
     return refuse([...new Set(refusals.flat().map(formatProblem))], io);
   const chosen = tasks.map(({ run }) => scenario.runs[run]!);
-  if (!options.quiet) for (const text of scenarioWarnings(scenario, chosen)) warn(io, text);
+  if (!options.quiet && options.warns !== false)
+    for (const text of scenarioWarnings(scenario, chosen)) warn(io, text);
   const progress = new SearchProgress(new StatusLine(io.stderr, options.quiet === true));
   const jobs = options.jobs ?? availableParallelism();
   const { derive, simulate } = simulatorFor(source, { jobs, ...progress.hooks() }, io);

@@ -19,7 +19,12 @@ export class Draft {
   readonly values: DraftMap = {};
   /** All PostgreSQL settings that the sources gave, by lower-case name. */
   readonly settings = new Map<string, DraftSetting>();
-  readonly workload: ImportedWorkload = { schema: [], tables: new Map(), activity: null };
+  readonly workload: ImportedWorkload = {
+    schema: [],
+    tables: new Map(),
+    activity: null,
+    onStandbys: new Map(),
+  };
   /** The major version of PostgreSQL; null if no source gave it. */
   version: number | null = null;
   /** The clients' `connect` value, such as `haproxy.primary`; null for the primary server. */

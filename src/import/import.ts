@@ -5,9 +5,10 @@ import { type Problem, problemText } from '../scenario/problem.ts';
 import { loadParser } from '../sql/parse/parser.ts';
 import { Draft } from './draft.ts';
 import { warnOfCitus } from './extensions.ts';
+import { checkHardware, type GivenHardware } from './hardware.ts';
 import type { Sampling } from './live/activity.ts';
 import { ConnectionError } from './live/connection.ts';
-import { readServer } from './live/server.ts';
+import { readServers } from './live/server.ts';
 import { busyCores, completeLoad, type Load, type LoadInputs } from './load.ts';
 import { type Note, Notes } from './notes.ts';
 import { ImportError, type SourceFile } from './reader.ts';
@@ -20,11 +21,15 @@ import { outlineOf } from './table-outline.ts';
 import { completeTopology } from './topology/cluster.ts';
 import { completePoolers } from './topology/pgbouncer.ts';
 import { completeStandbys } from './topology/standbys.ts';
-import type { SchemaStatement } from './workload.ts';
+import type { Activity, SchemaStatement } from './workload.ts';
 
 export interface ImportRequest extends Sampling {
   readonly files: readonly SourceFile[];
-  readonly url: string | null;
+  /** A primary and its standbys, in any order. */
+  readonly urls: readonly string[];
+  readonly hardware?: GivenHardware;
+  /** The clients' query protocol, if the user knows it. */
+  readonly protocol?: string | undefined;
   /** The scenario's `name`. */
   readonly name: string;
   /** The name of the schema's file beside the scenario; null puts the schema in the scenario. */
@@ -52,8 +57,8 @@ export interface CheckResult {
 
 export interface Imported extends ScenarioFiles {
   readonly notes: readonly Note[];
-  /** A sentence on the share of the load that the statements cover; null without statements. */
-  readonly coverage: string | null;
+  /** Whether the scenario has measured statements to be fitted to. */
+  readonly isMeasured: boolean;
 }
 
 /** Each round removes all that one stage of the check rejects, so few are needed. */
@@ -61,6 +66,8 @@ const MAX_ROUNDS = 12;
 
 /** Throws `ImportError` on bad input. */
 export async function importScenario(request: ImportRequest): Promise<Imported> {
+  const { hardware = {}, protocol = null } = request;
+  checkHardware(hardware);
   const draft = await readSources(request);
   await loadParser();
   const { activity } = draft.workload;
@@ -74,9 +81,16 @@ export async function importScenario(request: ImportRequest): Promise<Imported> 
   completeStandbys(draft);
   completePoolers(draft);
   const settings = completeSettings(draft);
-  completeServers(draft, settings, busyCores(draft));
+  completeServers(draft, settings, busyCores(draft), hardware);
   draft.set(['name'], request.name);
-  const inputs = { draft, schema, selection: selection?.all.length ? selection : null, settings };
+  const onStandbys = new Map(
+    [...draft.workload.onStandbys].map(([server, own]) => [
+      server,
+      selectStatements(own, schema, request.top, draft.notes),
+    ]),
+  );
+  const selected = selection?.all.length ? selection : null;
+  const inputs = { draft, schema, selection: selected, onStandbys, settings, hardware, protocol };
   return await new Revision(request, inputs).run();
 }
 
@@ -89,14 +103,20 @@ async function readSources(request: ImportRequest): Promise<Draft> {
     }
   }
   try {
-    if (request.url !== null) await readServer(request.url, draft, request);
+    if (request.urls.length > 0) await readServers(request.urls, draft, request);
   } catch (error) {
     if (!(error instanceof ConnectionError) || request.files.length === 0) throw error;
     draft.notes.warning('', `${error.message}; only the files were imported`);
   }
   const { workload } = draft;
   if (workload.activity !== null && request.periodSeconds !== null) {
-    workload.activity = { ...workload.activity, seconds: request.periodSeconds };
+    // The period may have ended long ago, so the time of the last checkpoint says nothing.
+    const over = ({ sinceCheckpoint, ...own }: Activity) => ({
+      ...own,
+      seconds: request.periodSeconds,
+    });
+    workload.activity = over(workload.activity);
+    for (const [server, own] of workload.onStandbys) workload.onStandbys.set(server, over(own));
   }
   return draft;
 }
@@ -126,7 +146,7 @@ class Revision {
       this.request.interrupted.throwIfAborted();
       if (problems.length === 0) {
         for (const warning of warnings) notes.warning('', warning);
-        return { ...files, notes: [...draft.notes.all, ...notes.all], coverage: load.coverage };
+        return { ...files, notes: [...draft.notes.all, ...notes.all], isMeasured: load.isMeasured };
       }
       const definitions = this.definitions;
       const mended = problems.filter((problem) => this.mend(problem, files, load, definitions));
@@ -137,18 +157,15 @@ class Revision {
     }
   }
 
-  private render({ coverage }: Load): ScenarioFiles {
+  private render({ isMeasured }: Load): ScenarioFiles {
     const { draft } = this.inputs;
     const { schemaFile } = this.request;
     const hasSchema = draft.get(['workload', 'schema']) !== undefined;
     const schema = this.definitions.map(({ sql }) => `${sql}\n`).join('\n');
     if (hasSchema) draft.set(['workload', 'schema'], schemaFile ? { file: schemaFile } : schema);
     for (const path of this.removedPaths) draft.delete(path);
-    const header = [
-      'Written by `pgherd import`. Review the values marked "guessed".',
-      ...(coverage === null ? [] : [coverage]),
-    ];
-    if (hasSchema && coverage !== null) {
+    const header = ['Written by `pgherd import`. Review the values marked "guessed".'];
+    if (isMeasured) {
       const text =
         'guessed from call counts: which statements share a transaction, and their order';
       draft.comment(['workload', 'transactions'], text);
@@ -192,8 +209,10 @@ class Revision {
   private reject(statement: Statement, { why }: Problem): void {
     if (this.rejected.has(statement.sql)) return;
     this.rejected.add(statement.sql);
-    const { draft, selection } = this.inputs;
-    if (!selection?.statements.includes(statement)) return; // a placeholder
+    const { draft, selection: ofPrimary, onStandbys } = this.inputs;
+    const all = [ofPrimary, ...onStandbys.values()];
+    const selection = all.find((each) => each?.statements.includes(statement));
+    if (!selection) return; // a placeholder
     const share = formatPercentDown(weightOf([statement]) / weightOf(selection.all) || 0, 1);
     const text = `${abbreviated(statement.sql)} (${share} of the load)`;
     draft.notes.warning(draft.workload.activity!.source, `cannot simulate ${text}: ${why}`);

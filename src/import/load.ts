@@ -1,45 +1,54 @@
 /** Turns the imported statements into transactions, clients and the length of the run. */
 
-import { PAGE_BYTES } from '../hardware/sizes.ts';
-import {
-  counted,
-  formatPercentDown,
-  formatRoughSeconds,
-  rounded,
-  significant,
-} from '../kernel/format.ts';
+import { counted, formatRoughSeconds, significant } from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import type { Draft } from './draft.ts';
+import { type GivenHardware, measuredHardware } from './hardware.ts';
+import { measuredValues } from './measured.ts';
 import { listOf, MARKS, type Notes } from './notes.ts';
+import { type Pace, setRunLength } from './run-length.ts';
 import { type Group, groupStatements } from './statements/grouping.ts';
+import { type Named, withNames } from './statements/names.ts';
 import { placeholderStatements, statementOf } from './statements/placeholder.ts';
 import { type Transaction, transactionsOf } from './statements/scripts.ts';
-import { type Selection, type Statement, weightOf } from './statements/selection.ts';
+import type { Selection, Statement } from './statements/selection.ts';
 import { linksAmong } from './statements/statement-keys.ts';
 import { statisticsOf } from './statistics.ts';
 import type { SchemaOutline } from './table-outline.ts';
+import type { Activity } from './workload.ts';
 
 /** Transactions per second where no source gives a period. */
 const GUESSED_RATE = 100;
-const GUESSED_SECONDS = 60;
-/** Keeps a run within about a minute of real time. */
-const MAX_STATEMENTS_PER_RUN = 1_000_000;
-const MIN_TRANSACTIONS_PER_RUN = 200;
 const MIN_CLIENTS = 16;
+
 export interface LoadInputs {
   readonly draft: Draft;
   readonly schema: SchemaOutline;
   /** Null if no source has statements. */
   readonly selection: Selection | null;
+  /** The statements of the standbys, by server name. */
+  readonly onStandbys: ReadonlyMap<string, Selection>;
   readonly settings: ReadonlyMap<string, SettingValue>;
+  readonly hardware: GivenHardware;
+  /** Null if the user does not say. */
+  readonly protocol: string | null;
 }
 
 export interface Load {
   readonly transactions: readonly Transaction[];
   /** Transactions per second. */
   readonly rate: number;
-  /** The share of execution time that the scenario covers, as a sentence; null without counters. */
-  readonly coverage: string | null;
+  /** Whether the statements come with measurements. */
+  readonly isMeasured: boolean;
+}
+
+/** The load of one server. */
+interface ServerLoad extends Named {
+  /** The standby's name; null for the primary. */
+  readonly server: string | null;
+  /** Null for placeholders. */
+  readonly activity: Activity | null;
+  readonly selection: Selection | null;
 }
 
 /** The mean number of statements that were executing; 0 if unknown. */
@@ -67,16 +76,18 @@ export function completeLoad(
         members: group.members.filter(({ statement }) => !rejected.has(statement.sql)),
       }))
       .filter(({ members }) => members.length > 0);
-  const evidence = {
-    begins: selection?.begins ?? null,
-    transactions: draft.workload.activity?.transactions ?? null,
-  };
   const hasTables = schema.tables.size > 0;
-  const selected = hasTables ? (selection?.statements ?? []) : [];
-  const imported = without(groupStatements(selected, evidence, linksAmong(selected, schema)));
-  draft.delete(['workload']);
+  const groupsOf = (own: Selection | null, activity: Activity | null) => {
+    const evidence = { begins: own?.begins ?? null, transactions: activity?.transactions ?? null };
+    const selected = hasTables ? (own?.statements ?? []) : [];
+    return without(groupStatements(selected, evidence, linksAmong(selected, schema)));
+  };
+  const { activity, onStandbys } = draft.workload;
+  const imported = groupsOf(selection, activity);
+  const isMeasured = imported.length > 0;
+  for (const section of ['workload', 'start', 'measured']) draft.delete([section]);
   let groups = imported;
-  if (imported.length === 0 && hasTables) {
+  if (!isMeasured && hasTables) {
     const singles = (statements: Statement[]) =>
       without(groupStatements(statements, { begins: 0, transactions: null }));
     groups = singles(placeholderStatements(schema, draft.workload));
@@ -84,13 +95,48 @@ export function completeLoad(
     const fix = 'import pg_stat_statements too, or edit workload.transactions';
     notes.guessed('', `the transactions are placeholders on the largest tables; ${fix}`);
   }
-  const transactions = transactionsOf(groups, schema, draft.workload);
+  const own = transactionsOf(groups, schema, draft.workload);
+  const named = isMeasured ? withNames(own) : { transactions: own, statements: new Map() };
+  const primary = { server: null, activity: isMeasured ? activity : null, selection, ...named };
+  const standbys = [...inputs.onStandbys].flatMap(([server, selected]): ServerLoad[] => {
+    const activity = onStandbys.get(server)!;
+    const reads = transactionsOf(groupsOf(selected, activity), schema, draft.workload);
+    const load = { server, activity, selection: selected, ...withNames(reads, `${server}_`) };
+    return reads.length > 0 ? [load] : [];
+  });
+  const loads = [primary, ...standbys];
+  const transactions = loads.flatMap((each) => each.transactions);
   if (hasTables) setTables(inputs, transactions, notes);
   else setPgbench(inputs, notes);
-  const isMeasured = imported.length > 0;
-  const rate = setClients(inputs, transactions, isMeasured, notes);
-  if (isMeasured) noteStatements(inputs, imported, notes);
-  return { transactions, rate, coverage: selection && coverageOf(selection, imported) };
+  const paces = loads.map((load) => setClients(inputs, load, notes));
+  const [rate, statementRate] = [sumOf(paces, 'rate'), sumOf(paces, 'statementRate')];
+  setRunLength(draft, inputs.settings, { seconds: paces[0]!.seconds, rate, statementRate }, notes);
+  for (const load of loads) noteStatements(load, notes);
+  if (isMeasured) setMeasured(inputs, loads, paces);
+  return { transactions, rate, isMeasured };
+}
+
+function sumOf(paces: readonly Pace[], key: 'rate' | 'statementRate'): number {
+  return paces.reduce((sum, each) => sum + each[key], 0);
+}
+
+function setMeasured(
+  { draft, hardware }: LoadInputs,
+  loads: readonly ServerLoad[],
+  paces: readonly Pace[],
+): void {
+  const servers = loads.map(({ server, activity, selection, statements, transactions }, i) => ({
+    server,
+    seconds:
+      activity!.seconds ?? transactions.reduce((n, { count }) => n + count, 0) / paces[i]!.rate,
+    named: statements,
+    regular: selection!.regular,
+    otherDatabases: activity!.otherDatabases,
+  }));
+  const { seconds } = paces[0]!;
+  const period = seconds === null ? {} : { period_seconds: short(seconds) };
+  const values = { ...period, ...measuredHardware(hardware), ...measuredValues(servers) };
+  draft.set(['measured'], values, "the server's own figures, which `pgherd verify` compares with");
 }
 
 function setTables(
@@ -109,14 +155,8 @@ function setTables(
   if (partitioned.length > 0) {
     notes.guessed('', `the rows of ${listOf(partitioned)} are shared evenly among the partitions`);
   }
-  for (const { name, lines, buffers, walBytes } of transactions) {
-    const figures = [
-      ...(buffers === null ? [] : [`${rounded(buffers, 1)} buffers`]),
-      ...(walBytes ? [`${Math.round(walBytes)} bytes of WAL before the commit`] : []),
-    ];
-    const script = lines.map(({ text }) => `${text}\n`).join('');
-    const comment = figures.length > 0 ? `on the server: ${figures.join(', ')}` : undefined;
-    draft.set(['workload', 'transactions', name], script, comment);
+  for (const { name, lines } of transactions) {
+    draft.set(['workload', 'transactions', name], lines.map(({ text }) => `${text}\n`).join(''));
   }
 }
 
@@ -134,16 +174,11 @@ function setPgbench({ draft, selection }: LoadInputs, notes: Notes): void {
   else notes.warning('', text);
 }
 
-/** Returns the rate in transactions per second. */
-function setClients(
-  inputs: LoadInputs,
-  transactions: readonly Transaction[],
-  isMeasured: boolean,
-  notes: Notes,
-): number {
-  const { draft, settings, selection } = inputs;
-  const { activity } = draft.workload;
-  const seconds = isMeasured ? (activity?.seconds ?? null) : null;
+function setClients(inputs: LoadInputs, load: ServerLoad, notes: Notes): Pace {
+  const { draft, settings } = inputs;
+  const { server, activity, selection, transactions } = load;
+  const isMeasured = activity !== null;
+  const seconds = activity?.seconds ?? null;
   const counts = transactions.length > 0 ? transactions : pgbenchMix(selection);
   const total = counts.reduce((sum, { count }) => sum + count, 0);
   // Without a period, slow statements get a rate that one core can sustain.
@@ -158,28 +193,45 @@ function setClients(
     notes.guessed('', `a rate of ${rate} transactions/s; ${fix}`);
   }
   const limit = Math.max(1, Number(settings.get('max_connections') ?? 100) - 5);
-  const needed = Math.max(MIN_CLIENTS, activity?.connections ?? 0, Math.ceil(4 * busyCores(draft)));
-  const app = ['workload', 'clients', 'app'];
+  const connections = (activity ?? draft.workload.activity)?.connections;
+  const needed = Math.max(MIN_CLIENTS, connections ?? 0, Math.ceil(4 * busyCores(draft)));
+  const app = ['workload', 'clients', server === null ? 'app' : `${server}_readers`.slice(-63)];
   const count = Math.min(limit, needed);
-  draft.set([...app, 'count'], count, count === activity?.connections ? undefined : 'guessed');
+  draft.set([...app, 'count'], count, count === connections ? undefined : 'guessed');
   const origin = seconds === null ? MARKS.guessed : `${MARKS.mean} ${formatRoughSeconds(seconds)}`;
   draft.set(
     [...app, 'rate'],
     rate < 0.01 ? `${Math.max(0.01, short(rate * 86_400))}/d` : `${rate}/s`,
     origin,
   );
-  draft.set([...app, 'protocol'], 'extended', 'guessed: simple, extended or prepared');
+  const protocol = inputs.protocol ?? protocolOf(load);
+  draft.set(
+    [...app, 'protocol'],
+    protocol ?? 'extended',
+    protocol ? '' : 'guessed: simple, extended or prepared',
+  );
+  if (protocol === 'prepared') draft.set(['start', 'prepared_plans'], 'cached');
   const servers = draft.keys(['servers']);
   const primary = servers.find((name) => !draft.get(['servers', name, 'standby_of']));
-  draft.set([...app, 'connect'], draft.connect ?? primary);
+  draft.set([...app, 'connect'], server ?? draft.connect ?? primary);
   const weights = counts.map(({ name, count }) => [
     name,
     Math.max(1e-6, short((100 * count) / total)),
   ]);
   draft.set([...app, 'run'], Object.fromEntries(weights), 'percent of all transactions');
-  const statements = transactions.reduce((sum, each) => sum + each.count * each.lines.length, 0);
-  setDuration(inputs, seconds, rate, (rate * statements) / total, notes);
-  return rate;
+  const statements = transactions.reduce(
+    (sum, { count, lines }) => sum + count * lines.filter(({ text }) => /^\w/.test(text)).length,
+    0,
+  );
+  return { seconds, rate, statementRate: (rate * statements) / total };
+}
+
+/** With track_planning, statements that run far more often than they are planned are prepared. */
+function protocolOf({ activity, statements }: ServerLoad): string | null {
+  if (!activity?.statements.some(({ plans }) => plans !== null)) return null;
+  const all = [...statements.values()];
+  const plans = all.reduce((sum, each) => sum + (each.plans ?? 0), 0);
+  return plans < 0.7 * all.reduce((sum, { calls }) => sum + calls, 0) ? 'prepared' : 'extended';
 }
 
 function pgbenchMix(selection: Selection | null): { name: string; count: number }[] {
@@ -192,70 +244,14 @@ function pgbenchMix(selection: Selection | null): { name: string; count: number 
   ];
 }
 
-/**
- * A run starts at a checkpoint, after which the first change of each page logs a full-page image.
- * The WAL volume is therefore right only over a whole checkpoint interval, or over the measured
- * period if that was shorter.
- */
-function setDuration(
-  { draft, settings }: LoadInputs,
-  seconds: number | null,
-  rate: number,
-  statementRate: number,
-  notes: Notes,
-): void {
-  const interval = Number(settings.get('checkpoint_timeout') ?? 300e9) / 1e9;
-  const wanted = seconds === null ? GUESSED_SECONDS : Math.min(seconds, interval);
-  const enough = Math.min(3600, Math.max(wanted, MIN_TRANSACTIONS_PER_RUN / rate));
-  const duration = Math.max(
-    2,
-    Math.round(Math.min(enough, MAX_STATEMENTS_PER_RUN / statementRate)),
-  );
-  const isShort = duration < 0.9 * wanted;
-  const why = seconds! < interval ? 'as long as the measured period' : 'one checkpoint interval';
-  const isExplained = seconds !== null && !isShort && enough === wanted;
-  draft.set(['duration'], `${duration}s`);
-  draft.comment(['duration'], isExplained ? why : '');
-  draft.set(['warmup'], '0s');
-  draft.delete(['start']);
-  if (seconds !== null && duration < interval && hasFewImages(draft, settings)) {
-    const text = 'the server logged few full-page images';
-    draft.set(['start'], { full_page_images: 'logged' }, `${text}; a checkpoint would add more`);
-    notes.guessed('', `${text}, so the run logs none; remove start.full_page_images to add them`);
-  } else if (isShort && seconds !== null) {
-    const effect = 'so full-page images make the WAL volume too high';
-    notes.guessed(
-      '',
-      `a short run of ${duration} s, ${effect}; set duration: ${Math.round(wanted)}s`,
-    );
-  }
-}
-
-/** Whether full-page images were under a tenth of the WAL, as long after a checkpoint. */
-function hasFewImages({ workload }: Draft, settings: LoadInputs['settings']): boolean {
-  let bytes = 0;
-  let images = 0;
-  for (const { walBytes, fullPageImages } of workload.activity?.statements ?? []) {
-    if (walBytes === null || fullPageImages === null) return false;
-    bytes += walBytes;
-    images += fullPageImages;
-  }
-  return settings.get('full_page_writes') !== false && images * PAGE_BYTES < 0.1 * bytes;
-}
-
-function noteStatements({ draft }: LoadInputs, groups: readonly Group<Statement>[], notes: Notes) {
-  const { source, seconds } = draft.workload.activity!;
-  const statements = statementsIn(groups);
+function noteStatements({ activity, statements: named, transactions }: ServerLoad, notes: Notes) {
+  if (activity === null) return;
+  const { source, seconds } = activity;
+  const statements = [...named.values()];
   const period = seconds === null ? '' : `, with their rates over ${formatRoughSeconds(seconds)}`;
   notes.mapped(source, `${counted(statements.length, 'statement')}${period}`);
-  const grouped = counted(groups.length, 'transaction');
+  const grouped = counted(transactions.length, 'transaction');
   notes.guessed(source, `their grouping into ${grouped}, from call and commit counts`);
-  if (statements.some(({ sql }) => sql.includes('$1'))) {
-    notes.guessed(
-      source,
-      'parameters are drawn uniformly, and a transaction reuses its keys; real ones may be skewed',
-    );
-  }
   const limits = statements.filter(({ hasGuessedLimit }) => hasGuessedLimit).length;
   if (limits > 0) {
     notes.guessed(
@@ -263,21 +259,6 @@ function noteStatements({ draft }: LoadInputs, groups: readonly Group<Statement>
       `LIMIT is the rows per call, and OFFSET 0, in ${counted(limits, 'statement')}`,
     );
   }
-}
-
-function statementsIn(groups: readonly Group<Statement>[]): Statement[] {
-  return [...new Set(groups.flatMap(({ members }) => members.map(({ statement }) => statement)))];
-}
-
-function coverageOf({ all, control }: Selection, groups: readonly Group<Statement>[]): string {
-  const covered = groups.length === 0 ? [] : [...statementsIn(groups), ...control];
-  const calls = (counters: typeof all) => counters.reduce((sum, each) => sum + each.calls, 0);
-  const ofCalls = `${formatPercentDown(calls(covered) / calls(all) || 0, 1)} of the calls`;
-  const hasTimes = all.every(({ time }) => time !== null);
-  const ofTime =
-    `${formatPercentDown(weightOf(covered) / weightOf(all) || 0, 1)} of ` +
-    `the execution time and `;
-  return `The imported statements cover ${hasTimes ? ofTime : ''}${ofCalls}.`;
 }
 
 function short(value: number): number {

@@ -1,4 +1,5 @@
 /** Writes a draft as YAML, and finds the value to which a position in that text belongs. */
+
 import { Document, isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from 'yaml';
 import type { Draft, DraftPath } from './draft.ts';
 import { printable } from './secrets.ts';
@@ -25,6 +26,8 @@ const ALWAYS_BLOCK = [
   'transactions',
 ];
 
+const FORMAT = { lineWidth: 0, flowCollectionPadding: false } as const;
+
 /** `header` and `footer` are lines of comment. */
 export function renderScenario(
   draft: Draft,
@@ -33,15 +36,29 @@ export function renderScenario(
 ): string {
   const rank = (key: string) => {
     if (FIRST.includes(key)) return FIRST.indexOf(key);
-    return FIRST.length + Number(key === 'workload');
+    return FIRST.length + ['workload', 'measured'].indexOf(key) + 1;
   };
   const sections = Object.entries(draft.values).sort(([a], [b]) => rank(a) - rank(b));
   const document = new Document(Object.fromEntries(sections), { aliasDuplicateObjects: false });
   layOut(draft, document.contents as YAMLMap, []);
   const comments = (lines: readonly string[]) =>
     lines.map((line) => `${`# ${printable(line)}`.trimEnd()}\n`).join('');
-  const body = document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  const body = document.toString(FORMAT);
   return `${comments(header)}${body}${footer.length > 0 ? '\n' : ''}${comments(footer)}`;
+}
+
+/** Sets values by dotted path in a scenario's text, and keeps its comments. Each is one line. */
+export function withValues(text: string, values: Readonly<Record<string, unknown>>): string {
+  const document = parseDocument(text);
+  for (const [path, value] of Object.entries(values)) {
+    const node = document.createNode(value);
+    if (isMap(node)) {
+      const records = node.items.flatMap((pair) => (isMap(pair.value) ? pair.value : []));
+      for (const map of records.length > 0 ? records : [node]) map.flow = true;
+    }
+    document.setIn(path.split('.'), node);
+  }
+  return document.toString(FORMAT);
 }
 
 /** Attaches comments and chooses flow style. Returns whether the map has a comment inside. */
@@ -55,10 +72,13 @@ function layOut(draft: Draft, map: YAMLMap, path: DraftPath): boolean {
       const json = JSON.stringify(value.toJSON());
 
       const isBlock = here.length <= 2 && ALWAYS_BLOCK.includes(here.at(-1)!);
+      const isRecord = here.length === 3 && here[1] === 'statements';
       const room = draft.commentAt(here) ? draft.commentAt(here)!.length : 0;
       const isNumbers = /^\[[\d.,e-]+\]$/.test(json);
       value.flow =
-        (isNumbers || json.replaceAll('"', '').length + 2 * here.length + room <= FLOW_WIDTH) &&
+        (isNumbers ||
+          isRecord ||
+          json.replaceAll('"', '').length + 2 * here.length + room <= FLOW_WIDTH) &&
         !isBlock &&
         !isCommented &&
         !json.includes('\\n');

@@ -9,7 +9,7 @@ const HEADINGS: Readonly<Record<NoteKind, string>> = {
 };
 
 /** The notes of an import by kind, as text for a terminal. */
-export function renderNotes(notes: readonly Note[], coverage: string | null): string {
+export function renderNotes(notes: readonly Note[]): string {
   const sources = new Set(notes.map(({ source }) => source).filter(Boolean));
   const sections = Object.entries(HEADINGS).flatMap(([kind, heading]) => {
     const lines = notes
@@ -18,5 +18,5 @@ export function renderNotes(notes: readonly Note[], coverage: string | null): st
       .map((line) => `  - ${printable(line)}\n`);
     return lines.length > 0 ? [`${heading}\n${lines.join('')}\n`] : [];
   });
-  return sections.join('') + (coverage === null ? '' : `${coverage}\n`);
+  return sections.join('');
 }

@@ -5,6 +5,7 @@ import { counted } from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
 import { type Draft, scenarioName } from './draft.ts';
+import { applyHardware, type GivenHardware } from './hardware.ts';
 import { MARKS } from './notes.ts';
 
 /** The name of the primary, where no source names it. */
@@ -18,6 +19,7 @@ export function completeServers(
   draft: Draft,
   settings: ReadonlyMap<string, SettingValue>,
   busyCores: number,
+  given: GivenHardware,
 ): void {
   if (draft.keys(['servers']).length === 0) draft.set(['servers', PRIMARY], {});
   addSynchronousStandbys(draft, String(settings.get('synchronous_standby_names') ?? ''));
@@ -35,19 +37,38 @@ export function completeServers(
       draft.set([...path, 'zone'], zones[index % zones.length]);
     }
     if (draft.get([...path, 'hardware']) !== undefined) continue;
-    if (draft.get(['hardware', 'db']) === undefined) guessHardware(draft, settings, busyCores);
+    if (draft.get(['hardware', 'db']) === undefined)
+      guessHardware(draft, settings, busyCores, given);
     draft.set([...path, 'hardware'], 'db');
   }
+  applyHardware(draft, given);
 }
 
 /** Postgres does not report its machine; shared_buffers is usually a quarter of the memory. */
-function guessHardware(draft: Draft, settings: ReadonlyMap<string, SettingValue>, busy: number) {
+function guessHardware(
+  draft: Draft,
+  settings: ReadonlyMap<string, SettingValue>,
+  busy: number,
+  given: GivenHardware,
+) {
+  if (given.instance !== undefined) {
+    draft.set(['hardware', 'db'], {}, 'with its default disk');
+    draft.notes.guessed('', `the disk is the default one of ${given.instance}`);
+    return;
+  }
   const powerOfTwo = (least: number) => 2 ** Math.ceil(Math.log2(least));
   const memory = powerOfTwo(Math.max(8, (4 * Number(settings.get('shared_buffers') ?? 0)) / GIB));
   const cores = Math.min(128, powerOfTwo(Math.max(4, 2 * busy, memory / 8)));
   const machine = { cores, memory: `${memory}GB`, disk: 'nvme' };
-  draft.set(['hardware', 'db'], machine, `${MARKS.guessed}; latency depends on it`);
-  draft.notes.guessed('', `hardware: ${cores} cores, ${memory} GB of memory and a local NVMe disk`);
+  const isSized = given.cores !== undefined && given.memory !== undefined;
+  const mark = isSized ? 'the disk is a guess' : MARKS.guessed;
+  draft.set(['hardware', 'db'], machine, `${mark}; latency depends on it`);
+  const guesses = [
+    ...(given.cores === undefined ? [`${cores} cores`] : []),
+    ...(given.memory === undefined ? [`${memory} GB of memory`] : []),
+  ].join(', ');
+  const fix = isSized ? '' : '; give --instance, or --cores and --memory';
+  draft.notes.guessed('', `hardware: ${guesses && `${guesses} and `}a local NVMe disk${fix}`);
 }
 
 /** Commits would wait forever for synchronous standbys that the scenario does not have. */

@@ -6,6 +6,8 @@ export interface ImportedWorkload {
   /** By `tableKey`. */
   readonly tables: Map<string, TableFigures>;
   activity: Activity | null;
+  /** What ran on the standbys, by server name. */
+  readonly onStandbys: Map<string, Activity>;
 }
 
 export interface SchemaStatement {
@@ -37,12 +39,16 @@ export interface ColumnFigures {
 export interface Activity {
   readonly source: string;
   readonly statements: readonly StatementCounters[];
+  /** The top-level statements of the server's other databases. */
+  readonly otherDatabases: readonly StatementCounters[];
   /** The length of the period in seconds; null if the source does not say. */
   readonly seconds: number | null;
   /** An upper bound on the transactions in the period, from pg_stat_database; null if unknown. */
   readonly transactions: number | null;
   /** The client connections at the time of the import; null if unknown. */
   readonly connections: number | null;
+  /** The seconds from the start of the last completed checkpoint to the end of the period. */
+  readonly sinceCheckpoint?: number;
 }
 
 /** One row of pg_stat_statements. Counters are totals over the period. */
@@ -51,9 +57,17 @@ export interface StatementCounters {
   readonly calls: number;
   /** Milliseconds; null if the source has no such column, as for the following counters. */
   readonly time: number | null;
+  /** The fastest call. */
+  readonly minTime: number | null;
+  /** The part of `time` spent reading and writing pages; null without track_io_timing. */
+  readonly ioTime: number | null;
+  /** How often it was planned, and the time that took; null without track_planning. */
+  readonly plans: number | null;
+  readonly planTime: number | null;
   readonly rows: number | null;
-  /** Shared buffers hit and read. */
+  /** Shared buffers hit and read, and those read. */
   readonly buffers: number | null;
+  readonly reads: number | null;
   readonly walBytes: number | null;
   readonly fullPageImages: number | null;
 }

@@ -1,4 +1,5 @@
 import { KIB } from '../hardware/sizes.ts';
+import { rounded, significant } from '../kernel/format.ts';
 import { MICROSECOND, MILLISECOND, MINUTE, type Nanoseconds, SECOND } from '../kernel/time.ts';
 
 /**
@@ -189,6 +190,12 @@ export function parseSize(raw: string | number): Parsed<number> {
 export function writeDuration(time: Nanoseconds): string {
   const [unit, name] = time > 0 && time < SECOND ? [MILLISECOND, 'ms'] : [SECOND, 's'];
   return Math.round((time / unit) * unit) === time ? `${time / unit}${name}` : `${time}ns`;
+}
+
+/** Writes a measured time, given in seconds, with four significant digits: `12.5us`, `1.204ms`. */
+export function writeRoughDuration(seconds: number): string {
+  const [scale, unit] = seconds < 1e-3 ? [1e6, 'us'] : seconds < 1 ? [1e3, 'ms'] : [1, 's'];
+  return `${rounded(significant(seconds * scale, 4), 3)}${unit}`;
 }
 
 /**

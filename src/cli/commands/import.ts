@@ -1,16 +1,20 @@
 /** The command line of `pgherd import`. The importer itself is loaded only when it runs. */
-import { type Command, InvalidArgumentError } from 'commander';
-import { parseDuration } from '../../scenario/units.ts';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { GivenHardware } from '../../import/hardware.ts';
+import { parseSize } from '../../scenario/units.ts';
 import type { ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { percentage, seconds, wholeNumber } from '../option-values.ts';
 
-export interface ImportOptions {
+export interface ImportOptions extends GivenHardware {
   output?: string;
   force?: boolean;
   top: number;
   /** Seconds. */
   sample?: number;
   period?: number;
+  protocol?: string;
+  fit: boolean;
 }
 
 const EXAMPLES = `
@@ -21,7 +25,7 @@ A server is only read, and passwords and column values are never written.
 
 Examples:
   $ pgherd import postgres://monitor@localhost/shop -o shop.yaml
-  $ pgherd import postgres://monitor@localhost/shop --sample 1min -o peak.yaml
+  $ pgherd import postgres://monitor@localhost/shop --sample 1min --cores 8 --cpu 35% -o peak.yaml
   $ pgherd import schema.sql statements.csv postgresql.conf --period 24h -o shop.yaml
   $ pgherd import patroni.yml haproxy.cfg -o cluster.yaml`;
 
@@ -30,15 +34,35 @@ export function addImport(program: Command, io: Io, finish: (status: ExitStatus)
     .command('import')
     .summary('write a scenario from a live server, a dump or configuration files')
     .description(
-      'Writes a scenario from the system that you run today, checks that it runs, and reports ' +
-        'what was mapped, guessed and ignored.',
+      'Writes a scenario from the system that you run today, reports what was mapped, guessed ' +
+        "and ignored, fits it to the server's measurements, and compares the two.",
     )
-    .argument('<source...>', 'files, and at most one postgres:// URL')
+    .argument('<source...>', 'files, and the postgres:// URLs of a primary and its standbys')
     .option('-o, --output <file>', 'the scenario, with NAME.schema.sql beside it (default: stdout)')
     .option('--force', 'replace the output files if they exist')
     .option('--top <n>', 'import at most this many statements, by execution time', count, 50)
     .option('--sample <time>', "measure a server's load for this long, such as 30s", seconds)
     .option('--period <time>', 'the time that the statement counters cover, such as 24h', seconds)
+    .option('--instance <type>', "the server's instance type, such as db.r7g.xlarge")
+    .option(
+      '--cores <n>',
+      "the server's CPU cores, if it is no known instance type",
+      wholeNumber(1),
+    )
+    .option('--memory <size>', "the server's memory, such as 64GB", bytes)
+    .option(
+      '--cpu <percent>',
+      "the primary's CPU utilization in that time, such as 35%",
+      percentage,
+    )
+    .addOption(
+      new Option('--protocol <name>', "the clients' query protocol").choices([
+        'simple',
+        'extended',
+        'prepared',
+      ]),
+    )
+    .option('--no-fit', "do not fit the scenario to the server's measurements")
     .addHelpText('after', EXAMPLES)
     .action(async (sources: string[], options: ImportOptions) => {
       const { importCommand } = await import('../import/command.ts');
@@ -51,11 +75,8 @@ function count(text: string): number {
   throw new InvalidArgumentError('Expected a whole number from 1 to 9999.');
 }
 
-function seconds(text: string): number {
-  // Counters may be older than the longest duration that the simulator's clock can hold.
-  const days = /^(\d+(?:\.\d+)?) ?d(?:ays?)?$/.exec(text)?.[1];
-  const parsed = parseDuration(text);
-  const value = days !== undefined ? 86_400 * Number(days) : parsed.ok ? parsed.value / 1e9 : 0;
-  if (value > 0) return value;
-  throw new InvalidArgumentError('Expected a duration with a unit, such as 30s, 24h or 7d.');
+function bytes(text: string): number {
+  const parsed = parseSize(text);
+  if (parsed.ok && parsed.value >= 2 ** 24) return parsed.value;
+  throw new InvalidArgumentError('Expected a size of at least 16MB, such as 64GB.');
 }

@@ -8,13 +8,21 @@ const TRIAL_TRANSACTIONS = 1000;
 const MAX_TRIAL_SECONDS = 10;
 const MAX_WARNINGS = 8;
 
-/** Returns the `check` of an import. `schemaFile` is the name under which the schema is found. */
-export function checkWith(model: Model, schemaFile: string | null) {
+/** Returns a function that makes unwritten files loadable. The sources share their plans. */
+export function sourcesWith(schemaFile: string | null): (files: ScenarioFiles) => Source {
   const plans: KnownPlans = new Map();
-  return async ({ scenario, schema }: ScenarioFiles, rate: number): Promise<CheckResult> => {
+  return ({ scenario, schema }) => {
     const source: Source = { file: 'scenario.yaml', text: scenario, plans, files: new Map() };
     if (schema !== null)
       source.files!.set(schemaFile!, { ok: true, text: schema, path: schemaFile! });
+    return source;
+  };
+}
+
+/** Returns the `check` of an import. */
+export function checkWith(model: Model, sourceOf: (files: ScenarioFiles) => Source) {
+  return async (files: ScenarioFiles, rate: number): Promise<CheckResult> => {
+    const source = sourceOf(files);
     const seconds = Math.ceil(Math.min(MAX_TRIAL_SECONDS, TRIAL_TRANSACTIONS / rate));
     const loaded = await model.load(source, [`duration=${seconds}s`]);
     if (!loaded.ok) return { problems: loaded.problems, warnings: [] };

@@ -6,15 +6,21 @@ import { ImportError } from '../../import/reader.ts';
 import { renderNotes } from '../../import/report.ts';
 import { printable } from '../../import/secrets.ts';
 import { suspendHandler } from '../../platform/interrupt.ts';
+import type { Output } from '../../platform/output.ts';
+import { verificationText } from '../../report/terminal/verification.ts';
+import { CannotCompare } from '../../studies/fit/trials.ts';
+import type { Source } from '../../workers/model.ts';
 import type { ImportOptions } from '../commands/import.ts';
 import { commandLine, pathArgument } from '../commands/replay.ts';
+import { warn } from '../commands/run.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
+import { type FittedText, fitText } from '../fit/command.ts';
 import type { Io } from '../io.ts';
-import { checkWith } from './check.ts';
+import { SearchStopped, simulatorFor } from '../simulator.ts';
+import { styleFor } from '../terminal.ts';
+import { checkWith, sourcesWith } from './check.ts';
 import { outputPaths, stemOf, writeAll } from './output.ts';
-import { readSource } from './sources.ts';
-
-const MAX_SAMPLE_SECONDS = 86_400;
+import { checkSampling, readSource } from './sources.ts';
 
 /** `pgherd import SOURCE... [-o FILE]`: writes a scenario that runs, and a report on it. */
 export async function importCommand(
@@ -38,36 +44,41 @@ async function runImport(
   options: ImportOptions,
   io: Io,
 ): Promise<void> {
-  const { output = '-', force = false, top, sample = null, period = null } = options;
-  const [url = null, secondUrl] = sources.filter(isServerUrl);
+  const { output = '-', force = false, top, sample = null, period = null, protocol } = options;
+  const urls = [...new Set(sources)].filter(isServerUrl);
   const names = [...new Set(sources)].filter((source) => !isServerUrl(source));
-  if (secondUrl !== undefined) {
-    throw new ImportError('import', "takes one URL; give the primary's, which lists its standbys");
-  }
-  if (sample !== null && (url === null || period !== null || sample > MAX_SAMPLE_SECONDS)) {
-    throw new ImportError('--sample', 'needs a postgres:// URL, no --period, and at most 24h');
-  }
+  checkSampling(options.sample, options.period, urls);
   const paths = output === '-' ? null : outputPaths(output, names, force);
   const schemaFile = paths && basename(paths.schema);
   // Reading and parsing a large file blocks the event loop, and there is nothing to clean up yet.
   const resume = names.length > 0 ? suspendHandler() : () => {};
   const files = names.map(readSource);
   if (sample !== null) io.stderr.write(`Measuring the load for ${sample} s...\n`);
-  const { scenario, schema, notes, coverage } = await importScenario({
+  const sourceOf = sourcesWith(schemaFile);
+  const imported = await importScenario({
     files,
-    url,
+    urls,
+    hardware: options,
+    protocol,
     name: scenarioName(paths === null ? '' : stemOf(output), 'imported'),
     schemaFile,
     top,
     sampleSeconds: sample,
     periodSeconds: period,
     interrupted: io.interrupted,
-    check: checkWith(io.model, schemaFile),
+    check: checkWith(io.model, sourceOf),
   }).finally(resume);
   io.interrupted.throwIfAborted();
+  const { schema, notes } = imported;
+  const fitted =
+    imported.isMeasured && options.fit ? await fitImported(sourceOf(imported), io) : null;
+  const scenario = fitted?.text ?? imported.scenario;
+  const reportOn = (output: Output) =>
+    renderNotes(notes) +
+    (fitted ? `${verificationText(fitted.verification, styleFor(output, io.env))}\n` : '');
   if (paths === null) {
     io.stdout.write(scenario);
-    io.stderr.write(renderNotes(notes, coverage));
+    io.stderr.write(reportOn(io.stderr));
     return;
   }
   const written = [
@@ -79,8 +90,23 @@ async function runImport(
     .map(([path]) => path)
     .reverse()
     .join(' and ');
-  io.stdout.write(renderNotes(notes, coverage));
+  io.stdout.write(reportOn(io.stdout));
   io.stdout.write(
     `Wrote ${listed}; try \`${commandLine(['pgherd', 'run', pathArgument(output)])}\`\n`,
   );
+}
+
+/** Returns null after a warning if the fit fails, since the scenario is of use without it. */
+async function fitImported(source: Source, io: Io): Promise<FittedText | null> {
+  const loaded = await io.model.load(source, []);
+  try {
+    if (!loaded.ok) throw new CannotCompare(loaded.problems);
+    const simulator = simulatorFor(source, { jobs: 1 }, io);
+    return await fitText(source.text, loaded.scenario.runs[0]!.run!, simulator, io);
+  } catch (error) {
+    io.interrupted.throwIfAborted();
+    if (!(error instanceof CannotCompare || error instanceof SearchStopped)) throw error;
+    warn(io, printable(`the scenario is not fitted to the server: ${error.message}`));
+    return null;
+  }
 }

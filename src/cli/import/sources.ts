@@ -9,7 +9,20 @@ import { readStream } from '../../platform/text-file.ts';
 /** A file is read into memory whole, data included. */
 export const MAX_SOURCE_BYTES = 256 * 1024 * 1024;
 
+const MAX_SAMPLE_SECONDS = 86_400;
+
 const RESTORE = 'convert it with pg_restore --schema-only -f schema.sql';
+
+/** Throws unless `--sample` and `--period`, in seconds, suit the sources. */
+export function checkSampling(
+  sample: number | undefined,
+  period: number | undefined,
+  urls: readonly string[],
+): void {
+  if (sample === undefined) return;
+  if (urls.length === 0 || period !== undefined || sample > MAX_SAMPLE_SECONDS)
+    throw new ImportError('--sample', 'needs a postgres:// URL, no --period, and at most 24h');
+}
 
 export function readSource(path: string): SourceFile {
   const name = path === '-' ? 'standard input' : withoutPasswords(path);

@@ -4,7 +4,7 @@ import { formatPercentDown } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
 import { combine, countersOf, HIDDEN_QUERY, noteNested } from '../statements/counters.ts';
 import { weightOf } from '../statements/selection.ts';
-import type { StatementCounters } from '../workload.ts';
+import type { Activity, StatementCounters } from '../workload.ts';
 import { type Connection, QueryError } from './connection.ts';
 
 export interface Sampling {
@@ -19,6 +19,9 @@ const EXTENSION = `
       WHERE relnamespace = extnamespace AND relname = 'pg_stat_statements_info') AS has_info,
     current_setting('pg_stat_statements.track', true) AS track
   FROM pg_extension WHERE extname = 'pg_stat_statements'`;
+
+const LAST_CHECKPOINT =
+  "SELECT date_part('epoch', checkpoint_time) AS at FROM pg_control_checkpoint()";
 
 interface Extension {
   schema: string;
@@ -48,14 +51,14 @@ export async function readActivity(
   server: Connection,
   draft: Draft,
   { sampleSeconds, interrupted }: Sampling,
-): Promise<void> {
+): Promise<Activity | null> {
   const { label } = server;
   const { notes } = draft;
   const [extension] = await server.query<Extension>(EXTENSION);
   if (extension === undefined) {
     const fix = `${PRELOAD}, and run CREATE EXTENSION pg_stat_statements in this database`;
     notes.warning(label, `pg_stat_statements is not installed, so no statements were read; ${fix}`);
-    return;
+    return null;
   }
   const first = await snapshot(server, extension).catch((error: unknown) => {
     if (!(error instanceof QueryError) || error.code !== NOT_PRELOADED) throw error;
@@ -65,7 +68,7 @@ export async function readActivity(
     );
     return null;
   });
-  if (first === null) return;
+  if (first === null) return null;
   let { entries, clock } = first;
   let seconds = clock.now - clock.since;
   // The commit counter bounds the transactions only if it is at least as old as the statements'.
@@ -87,6 +90,7 @@ export async function readActivity(
   const all = [...entries.values()].filter(({ counters }) => counters.calls > 0);
   const topLevel = all.filter(({ isNested }) => !isNested);
   const here = topLevel.filter(({ isHere }) => isHere).map(({ counters }) => counters);
+  const others = topLevel.filter(({ isHere }) => !isHere).map(({ counters }) => counters);
   noteNested(notes, label, all.filter(({ isHere, isNested }) => isHere && isNested).length);
   if (!extension.has_info && extension.track === 'all') {
     const effect = 'statements inside functions and triggers may be counted twice';
@@ -97,9 +101,13 @@ export async function readActivity(
     const share = formatPercentDown((whole - weightOf(here)) / whole || 0, 1);
     notes.ignored(label, `other databases, with ${share} of the server's execution time`);
   }
-  draft.workload.activity = {
+  // Managed services may hide the control file.
+  const [checkpoint] = await server.query<{ at: number }>(LAST_CHECKPOINT).catch(() => []);
+  return {
     source: label,
     statements: here,
+    otherDatabases: others.filter(({ calls }) => calls > 1),
+    ...(checkpoint && { sinceCheckpoint: clock.now - checkpoint.at }),
     seconds: Math.max(seconds, 0.001),
     transactions: transactions !== null && transactions > 0 ? transactions : null,
     connections: clock.connections,

@@ -4,7 +4,9 @@ import { counted } from '../../kernel/format.ts';
 import { type Draft, scenarioName } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { PRIMARY } from '../servers.ts';
+import { freeName } from '../topology/cluster.ts';
 import type { Connection } from './connection.ts';
+import type { StandbyLoad } from './loads.ts';
 
 /** `state` is null for a role without pg_read_all_stats; the name is visible to all. */
 const WALSENDERS = `
@@ -17,7 +19,7 @@ export async function readReplicas(server: Connection, draft: Draft): Promise<vo
   const { notes } = draft;
   const [role] = await server.query<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby');
   if (role!.standby) {
-    const fix = 'import the primary to get the writes and the other standbys';
+    const fix = "add the primary's URL to get the writes and the other standbys";
     notes.warning(label, `this server is a standby and is written as the primary; ${fix}`);
   }
   const senders = await server.query<{ name: string | null; slot: string | null }>(WALSENDERS);
@@ -42,4 +44,24 @@ export async function readReplicas(server: Connection, draft: Draft): Promise<vo
   }
   const names = listOf(draft.keys(['servers']).slice(1));
   notes.mapped(label, `${counted(standbys.length, 'standby')}: ${names}`);
+}
+
+/** Gives each load to the standby of its name, else to any other, else to a new one. */
+export function placeStandbyLoads(draft: Draft, loads: readonly StandbyLoad[]): void {
+  const { onStandbys } = draft.workload;
+  const nameOf = (key: string) => draft.get(['servers', key, 'application_name']) ?? key;
+  const free = () =>
+    draft
+      .keys(['servers'])
+      .filter((key) => draft.get(['servers', key, 'standby_of']) && !onStandbys.has(key));
+  const named = ({ applicationName }: StandbyLoad) =>
+    free().find((key) => nameOf(key) === applicationName);
+  for (const load of [...loads.filter(named), ...loads.filter((each) => !named(each))]) {
+    if (draft.keys(['servers']).length === 0) draft.set(['servers', PRIMARY], {});
+    const servers = draft.keys(['servers']);
+    const key = named(load) ?? free()[0] ?? freeName(`pg${servers.length + 1}`, servers);
+    const primary = servers.find((each) => !draft.get(['servers', each, 'standby_of']));
+    if (!servers.includes(key)) draft.set(['servers', key], { standby_of: primary });
+    onStandbys.set(key, load.activity);
+  }
 }

@@ -3,9 +3,10 @@
 import { loadParser } from '../../sql/parse/parser.ts';
 import type { Draft } from '../draft.ts';
 import { addSettingRow, type SettingRow } from '../settings-readers.ts';
-import { readActivity, type Sampling } from './activity.ts';
-import { Connection, ConnectionError, QueryError } from './connection.ts';
-import { readReplicas } from './replicas.ts';
+import type { Sampling } from './activity.ts';
+import { type Connection, ConnectionError } from './connection.ts';
+import { attempt, loadsOf, withServers } from './loads.ts';
+import { placeStandbyLoads, readReplicas } from './replicas.ts';
 import { readSchema } from './schema.ts';
 import { readStatistics } from './statistics.ts';
 
@@ -19,35 +20,31 @@ const SETTINGS = `
 
 const OLDEST_VERSION = 12;
 
-export async function readServer(url: string, draft: Draft, sampling: Sampling): Promise<void> {
-  const server = await Connection.open(url);
-  const { label } = server;
-  const attempt = async (part: string, read: () => Promise<void>) => {
-    try {
-      await read();
-    } catch (error) {
-      if (!(error instanceof QueryError)) throw error;
-      const fix = error.code === '42501' ? '; grant this role access, for example pg_monitor' : '';
-      draft.notes.warning(label, `${part} could not be read: ${error.message}${fix}`);
-    }
-  };
-  try {
+/** Of standbys, only the statements are read. */
+export function readServers(
+  urls: readonly string[],
+  draft: Draft,
+  sampling: Sampling,
+): Promise<void> {
+  return withServers(urls, async (servers) => {
+    const server = servers[0]!;
+    const { label } = server;
     await loadParser();
     draft.version = await versionOf(server);
     const other = draft.workload.activity?.source;
     if (other !== undefined) draft.notes.ignored(label, `statements, since ${other} has them`);
-    else await attempt('pg_stat_statements', () => readActivity(server, draft, sampling));
-    await attempt('the settings', async () => {
+    const { primary, standbys } = await loadsOf(other ? [] : servers, draft, sampling);
+    draft.workload.activity ??= primary;
+    await attempt(server, draft, 'the settings', async () => {
       for (const row of await server.query<SettingRow>(SETTINGS)) addSettingRow(draft, label, row);
     });
-    await attempt('the replicas', () => readReplicas(server, draft));
+    await attempt(server, draft, 'the replicas', () => readReplicas(server, draft));
+    placeStandbyLoads(draft, standbys);
     const dump = draft.workload.schema[0]?.source;
     if (dump !== undefined) draft.notes.ignored(label, `the schema, since ${dump} has it`);
-    else await attempt('the schema', () => readSchema(server, draft));
-    await attempt('the statistics', () => readStatistics(server, draft));
-  } finally {
-    await server.close();
-  }
+    else await attempt(server, draft, 'the schema', () => readSchema(server, draft));
+    await attempt(server, draft, 'the statistics', () => readStatistics(server, draft));
+  });
 }
 
 async function versionOf(server: Connection): Promise<number> {

@@ -7,6 +7,12 @@ import type { StatementCounters } from '../workload.ts';
 /** The text of a statement that the reading role may not see. */
 export const HIDDEN_QUERY = '<insufficient privilege>';
 
+/** `blk_*` became `shared_blk_*` in version 17. */
+const IO_TIMES = ['blk', 'shared_blk', 'temp_blk'].flatMap((kind) => [
+  `${kind}_read_time`,
+  `${kind}_write_time`,
+]);
+
 /** `number` returns a column's value, or null if the row has no such column. */
 export function countersOf(
   query: string,
@@ -15,12 +21,18 @@ export function countersOf(
   const calls = number('calls') ?? 0;
   const mean = number('mean_exec_time') ?? number('mean_time');
   const hit = number('shared_blks_hit');
+  const ioTime = IO_TIMES.reduce((sum, column) => sum + (number(column) ?? 0), 0);
   return {
     query,
     calls,
     time:
       number('total_exec_time') ?? number('total_time') ?? (mean === null ? null : mean * calls),
+    minTime: number('min_exec_time') ?? number('min_time'),
+    ioTime: ioTime || null,
+    plans: number('plans') || null,
+    planTime: number('total_plan_time') || null,
     rows: number('rows'),
+    reads: number('shared_blks_read'),
     buffers: hit === null ? null : hit + (number('shared_blks_read') ?? 0),
     walBytes: number('wal_bytes'),
     fullPageImages: number('wal_fpi'),
@@ -34,7 +46,12 @@ export function combine(a: StatementCounters, b: StatementCounters, factor = 1):
     query: a.query,
     calls: a.calls + factor * b.calls,
     time: sum(a.time, b.time),
+    minTime: a.minTime === null ? null : Math.min(a.minTime, b.minTime ?? a.minTime),
+    ioTime: sum(a.ioTime ?? 0, b.ioTime) || null,
+    plans: sum(a.plans ?? 0, b.plans) || null,
+    planTime: sum(a.planTime ?? 0, b.planTime) || null,
     rows: sum(a.rows, b.rows),
+    reads: sum(a.reads, b.reads),
     buffers: sum(a.buffers, b.buffers),
     walBytes: sum(a.walBytes, b.walBytes),
     fullPageImages: sum(a.fullPageImages, b.fullPageImages),

@@ -1,6 +1,7 @@
 /** Stand-in statements for a schema that comes without any, so that its scenario runs. */
 import { quoteName, type SchemaOutline, type TableOutline } from '../table-outline.ts';
 import type { ImportedWorkload } from '../workload.ts';
+import { countersOf } from './counters.ts';
 import type { Statement } from './selection.ts';
 
 const TABLES = 3;
@@ -36,7 +37,14 @@ function statementsOn(table: TableOutline): Statement[] {
 /** A statement without counters, called in proportion to its kind. */
 export function statementOf(verb: 'select' | 'update', subject: string, sql: string): Statement {
   const writes = verb === 'update';
-  const unknown = { time: null, rows: null, buffers: null, walBytes: null, fullPageImages: null };
   const calls = writes ? 1 : READS_PER_WRITE;
-  return { sql, query: sql, verb, subject, writes, hasGuessedLimit: false, calls, ...unknown };
+  return {
+    sql,
+    verb,
+    subject,
+    writes,
+    hasGuessedLimit: false,
+    ...countersOf(sql, () => null),
+    calls,
+  };
 }

@@ -4,7 +4,7 @@ import { counted } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
 import { hasColumns, type ResultRow, readResultSet, rowError } from '../result-set.ts';
-import type { StatementCounters } from '../workload.ts';
+import type { Activity, StatementCounters } from '../workload.ts';
 import { countersOf, noteNested } from './counters.ts';
 
 const REQUIRED = ['query', 'calls'];
@@ -33,7 +33,7 @@ export const statementsReader: Reader = {
     noteNested(draft.notes, file.name, read.length - topLevel.length);
     draft.workload.activity = {
       source: file.name,
-      statements: ofBusiestDatabase(file, draft, topLevel),
+      ...ofBusiestDatabase(file, draft, topLevel),
       seconds: null,
       transactions: null,
       connections: null,
@@ -45,7 +45,7 @@ function ofBusiestDatabase(
   file: SourceFile,
   draft: Draft,
   rows: readonly { database: string; counters: StatementCounters }[],
-): StatementCounters[] {
+): Pick<Activity, 'statements' | 'otherDatabases'> {
   const calls = new Map<string, number>();
   for (const { database, counters } of rows) {
     calls.set(database, (calls.get(database) ?? 0) + counters.calls);
@@ -55,7 +55,9 @@ function ofBusiestDatabase(
     const others = counted(calls.size - 1, 'other database');
     draft.notes.guessed(file.name, `database ${busiest} has the most calls; ${others} left out`);
   }
-  return rows.filter(({ database }) => database === busiest).map(({ counters }) => counters);
+  const where = (isHere: boolean) =>
+    rows.filter(({ database }) => (database === busiest) === isHere).map((each) => each.counters);
+  return { statements: where(true), otherDatabases: where(false) };
 }
 
 const PLAIN = /^\+?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;

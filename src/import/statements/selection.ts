@@ -18,6 +18,8 @@ export interface Selection {
   readonly begins: number | null;
   /** Everything that ran, except the importer's own queries. */
   readonly all: readonly StatementCounters[];
+  /** The same without one-off jobs. */
+  readonly regular: readonly StatementCounters[];
 }
 
 /** A statement that ran once beside one that ran this often is taken for a one-off job. */
@@ -74,7 +76,8 @@ export function selectStatements(
     if (reason === HIDDEN) notes.warning(activity.source, text);
     else notes.ignored(activity.source, text);
   }
-  return { statements, control, begins: begins > 0 ? begins : null, all };
+  const regular = all.filter(({ calls }) => !isBusy || calls > 1);
+  return { statements, control, begins: begins > 0 ? begins : null, all, regular };
 }
 
 const HIDDEN = 'that this role may not read; GRANT pg_monitor to it and import again';

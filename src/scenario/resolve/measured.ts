@@ -24,9 +24,9 @@ export function resolveMeasured(context: Context): Measured | undefined {
   return { ...measurements, instance, match };
 }
 
-/** The speed of the measured server's CPU, relative to the reference CPU. */
-export function measuredSpeed({ file }: Context): number {
-  const instance = findInstance(file.measured?.instance ?? '');
+/** The CPU speed of an instance type relative to the reference CPU; 1 if it is unknown. */
+export function instanceSpeed(name: string | undefined): number {
+  const instance = findInstance(name ?? '');
   return (instance && cpuSpeedOf(instance)) ?? 1;
 }
 

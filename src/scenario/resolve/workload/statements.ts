@@ -5,7 +5,7 @@ import { statementNames } from '../../../sql/script/statement-names.ts';
 import { nearest } from '../../suggest.ts';
 import type { FittedStatements, TransactionSpec } from '../../workload-model.ts';
 import type { Context } from '../context.ts';
-import { measuredSpeed } from '../measured.ts';
+import { instanceSpeed } from '../measured.ts';
 import { scriptsOf } from './scripts.ts';
 
 /** Returns undefined if the scenario has neither key. */
@@ -17,7 +17,7 @@ export function resolveFitted(
   if (statements === undefined && costs === undefined) return undefined;
   const entries = Object.entries(statements ?? {});
   warnOfUnused(context, Object.keys(statements ?? {}), transactions);
-  const speed = measuredSpeed(context);
+  const speed = instanceSpeed(context.file.measured?.instance);
   const onReference = (time: number | undefined) => (time === undefined ? null : time * speed);
   const { overhead_factor: overheadFactor = 1, row_factor: rowFactor = 1 } = costs ?? {};
   const general: StatementCosts = {

@@ -1,0 +1,76 @@
+/** `pgherd fit FILE`, and the fit that ends an import. */
+
+import { withValues } from '../../import/render.ts';
+import { writeWhole } from '../../platform/output-files.ts';
+import { isFile } from '../../platform/paths.ts';
+import { verificationText } from '../../report/terminal/verification.ts';
+import { type Finding, formatProblem } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { fitScenario } from '../../studies/fit/fit.ts';
+import { primaryOf } from '../../studies/fit/samples.ts';
+import { CannotCompare } from '../../studies/fit/trials.ts';
+import type { Verification } from '../../studies/fit/verify.ts';
+import type { Simulator } from '../../studies/simulator.ts';
+import { refuse } from '../commands/run.ts';
+import { EXIT, type ExitStatus } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { withSearch } from '../search.ts';
+import { styleFor } from '../terminal.ts';
+
+export interface FittedText {
+  readonly text: string;
+  readonly verification: Verification;
+}
+
+export async function fitCommand(file: string, io: Io): Promise<ExitStatus> {
+  if (!isFile(file)) return refuse([`pgherd: ${file}: no such file`], io);
+  const options = { baseOnly: true, jobs: 1, warns: false };
+  return withSearch(file, options, io, async ({ source, requests, simulator }) => {
+    try {
+      const { text, verification } = await fitText(source.text, requests[0]!.run, simulator, io);
+      const failure = writeWhole(file, text);
+      if (failure !== null) return refuse([`pgherd: ${failure}`], io);
+      io.stdout.write(`${verificationText(verification, styleFor(io.stdout, io.env))}\n`);
+      io.stdout.write(`Wrote ${file}\n`);
+      return verification.verdict === 'poor' ? EXIT.failed : EXIT.held;
+    } catch (error) {
+      if (!(error instanceof CannotCompare)) throw error;
+      return refuse(error.problems.map(formatProblem), io);
+    }
+  });
+}
+
+/** Fits `run`, the base of `text`. Each step is a line on standard error, also when it is piped. */
+export async function fitText(
+  text: string,
+  run: Run,
+  simulator: Simulator,
+  io: Io,
+): Promise<FittedText> {
+  const obstacle = obstacleIn(run);
+  if (obstacle !== null) throw new CannotCompare([run.locate(obstacle)]);
+  const onStep = (step: string) =>
+    io.stderr.write(`${step[0]!.toUpperCase()}${step.slice(1)}...\n`);
+  const { changes, verification } = await fitScenario(
+    run,
+    run.scenario.measured!,
+    simulator,
+    onStep,
+  );
+  return { text: withValues(text, changes), verification };
+}
+
+/** Costs that are fitted on other hardware than the server's would be wrong on both. */
+function obstacleIn({ scenario, values }: Run): Finding | null {
+  const { measured } = scenario;
+  if (!measured?.statements.size)
+    return { path: [], why: 'has no measured statements; `pgherd import` writes them' };
+  const { name, cores, instance } = scenario.hosts.get(primaryOf(scenario).host)!.machine;
+  const written = (values['measured'] as { instance?: string }).instance;
+  const fix = `describe the measured server in hardware.${name}, and other hardware in a variant`;
+  if (written !== undefined && written !== instance?.name)
+    return { path: ['measured', 'instance'], why: `is not the primary's instance type; ${fix}` };
+  if (measured.cores !== null && measured.cores !== cores)
+    return { path: ['measured', 'cores'], why: `differs from the primary's ${cores}; ${fix}` };
+  return null;
+}

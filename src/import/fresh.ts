@@ -1,0 +1,112 @@
+/** Reads fresh measurements for the statements of an existing scenario. */
+import type { Measurements } from '../scenario/measured-model.ts';
+import { measurementsOf } from '../scenario/resolve/measured.ts';
+import { measured as measuredSchema } from '../scenario/schema/measured.ts';
+import { loadParser, scanSql } from '../sql/parse/parser.ts';
+import type { ScriptStatement } from '../studies/fit/trials.ts';
+import { Draft } from './draft.ts';
+import type { Sampling } from './live/activity.ts';
+import { readLoads } from './live/loads.ts';
+import { measuredValues, type ServerCounters } from './measured.ts';
+import type { Note } from './notes.ts';
+import { ImportError, type SourceFile } from './reader.ts';
+import { combine } from './statements/counters.ts';
+import { statementsReader } from './statements/reader.ts';
+import { selectStatements } from './statements/selection.ts';
+import { prepareStatement } from './statements/text.ts';
+import { outlineOf } from './table-outline.ts';
+import type { Activity, StatementCounters } from './workload.ts';
+
+export interface FreshRequest extends Sampling {
+  readonly files: readonly SourceFile[];
+  readonly urls: readonly string[];
+  readonly periodSeconds: number | null;
+  readonly statements: readonly ScriptStatement[];
+  /** The scenario's own measurements, which say on which server each statement runs. */
+  readonly recorded: Measurements | undefined;
+}
+
+export interface Fresh {
+  /** Without CPU utilization, which Postgres does not report. */
+  readonly measurements: Measurements;
+  readonly notes: readonly Note[];
+}
+
+/** Throws `ImportError` if the sources have none of the scenario's statements. */
+export async function readFresh(request: FreshRequest): Promise<Fresh> {
+  await loadParser();
+  const draft = new Draft();
+  for (const file of request.files) {
+    if (request.urls.length > 0 || !statementsReader.recognizes(file)) {
+      const kinds = `URLs, or one file of ${statementsReader.kind}`;
+      throw new ImportError(file.name, `cannot be compared with; give ${kinds}`);
+    }
+    await statementsReader.read(file, draft);
+  }
+  const loads = await readLoads(request.urls, draft, request);
+  const primary = draft.workload.activity ?? loads.primary;
+  if (!primary) throw new ImportError('the server', draft.notes.all[0]!.text);
+  const recorded = [...(request.recorded?.statements.values() ?? [])];
+  const standbys = [...new Set(recorded.flatMap(({ server }) => server ?? []))];
+  const servers = [primary, ...loads.standbys.map(({ activity }) => activity)].map((own, i) =>
+    countersOf(own, i === 0 ? null : (standbys[i - 1] ?? `standby${i}`), request),
+  );
+  if (servers[0]!.named.size === 0) {
+    const fix = 'check the database, and that the application ran meanwhile';
+    throw new ImportError(primary.source, `has none of the scenario's statements; ${fix}`);
+  }
+  const { statements, ...totals } = measuredValues(servers);
+  // A statement without a name is known by its text, which is not a valid key of the section.
+  const entries = Object.entries(statements as object);
+  const numbered = Object.fromEntries(entries.map(([, own], i) => [`s${i}`, own]));
+  const read = measurementsOf(measuredSchema.parse({ ...totals, statements: numbered }));
+  const measurements = {
+    ...read,
+    periodSeconds: request.periodSeconds ?? primary.seconds,
+    statements: new Map(entries.map(([key], i) => [key, read.statements.get(`s${i}`)!])),
+  };
+  return { measurements, notes: draft.notes.all };
+}
+
+function countersOf(
+  activity: Activity,
+  server: string | null,
+  request: FreshRequest,
+): ServerCounters {
+  const { statements, recorded } = request;
+  const schema = outlineOf([]);
+  const selection = selectStatements(activity, schema, Number.POSITIVE_INFINITY, new Draft().notes);
+  const keys = new Map<string, string>();
+  for (const { key, sql } of statements.toReversed()) {
+    const prepared = prepareStatement(sql.replace(/(?<!:):[a-z_]\w*/gi, '$$1'), null, schema);
+    const isHere = (recorded?.statements.get(key)?.server ?? null) === server;
+    if (prepared.kind === 'work' && isHere) keys.set(shapeOf(prepared.sql), key);
+  }
+  const named = new Map<string, StatementCounters>();
+  for (const statement of selection.statements) {
+    const key = keys.get(shapeOf(statement.sql));
+    if (key === undefined) continue;
+    named.set(key, named.has(key) ? combine(named.get(key)!, statement) : statement);
+  }
+  const calls = [...named.values()].reduce((sum, each) => sum + each.calls, 0);
+  const recordedRate = [...named.keys()].reduce(
+    (sum, key) => sum + (recorded?.statements.get(key)?.rate ?? 1),
+    0,
+  );
+  return {
+    server,
+    seconds: request.periodSeconds ?? activity.seconds ?? calls / recordedRate,
+    named,
+    regular: selection.regular,
+    otherDatabases: activity.otherDatabases,
+  };
+}
+
+/** A statement's tokens without its values, its qualifiers and the case of its words. */
+function shapeOf(sql: string): string {
+  const scanned = scanSql(sql);
+  const words = (scanned.ok ? scanned.value : []).map(({ text }) =>
+    /^(?:\$?\d|true$|false$|null$)/i.test(text) ? '?' : text.toLowerCase().replaceAll('"', ''),
+  );
+  return words.filter((word, i) => word !== '.' && words[i + 1] !== '.').join(' ');
+}

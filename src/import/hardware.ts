@@ -1,0 +1,50 @@
+/** Applies what the user says about the server's machine, which Postgres does not report. */
+import { findInstance, instanceNames } from '../hardware/presets/instances.ts';
+import { significant } from '../kernel/format.ts';
+import { nearest } from '../scenario/suggest.ts';
+import { writeSize } from '../scenario/units.ts';
+import type { Draft, DraftMap } from './draft.ts';
+import { ImportError } from './reader.ts';
+
+export interface GivenHardware {
+  readonly instance?: string | undefined;
+  readonly cores?: number | undefined;
+  /** Bytes. */
+  readonly memory?: number | undefined;
+  /** The primary's CPU utilization over the measured period, as a fraction. */
+  readonly cpu?: number | undefined;
+}
+
+export function checkHardware({ instance, cores, cpu }: GivenHardware): void {
+  if (instance !== undefined && findInstance(instance) === null) {
+    const similar = nearest(instance, instanceNames);
+    const fix = similar ? `did you mean ${similar}?` : 'give --cores and --memory instead';
+    throw new ImportError('--instance', `"${instance}" is not a known instance type; ${fix}`);
+  }
+  if (cpu !== undefined && instance === undefined && cores === undefined)
+    throw new ImportError('--cpu', 'is a share of the cores; add --cores or --instance');
+}
+
+/** Replaces the guessed hardware of the servers, as far as it is given. */
+export function applyHardware(draft: Draft, { instance, cores, memory }: GivenHardware): void {
+  const given = {
+    ...(instance !== undefined && { instance }),
+    ...(cores !== undefined && { cores }),
+    ...(memory !== undefined && { memory: writeSize(memory) }),
+  };
+  if (Object.keys(given).length === 0) return;
+  const names = draft.keys(['servers']).map((name) => draft.get(['servers', name, 'hardware']));
+  for (const name of new Set(names.flatMap((each) => (each ? String(each) : [])))) {
+    const before = instance === undefined ? (draft.get(['hardware', name]) as DraftMap) : {};
+    draft.set(['hardware', name], { ...before, ...given });
+  }
+}
+
+/** The keys of `measured` that describe the machine. */
+export function measuredHardware({ instance, cores, cpu }: GivenHardware): DraftMap {
+  return {
+    ...(instance !== undefined && { instance }),
+    ...(cores !== undefined && { cores }),
+    ...(cpu !== undefined && { cpu_utilization: `${significant(100 * cpu, 4)}%` }),
+  };
+}

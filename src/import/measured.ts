@@ -1,0 +1,90 @@
+/** Writes the counters of pg_stat_statements as the scenario's `measured` section. */
+import { significant } from '../kernel/format.ts';
+import { writeRoughDuration } from '../scenario/units.ts';
+import { rateText } from '../studies/load.ts';
+import type { DraftMap } from './draft.ts';
+import type { StatementCounters } from './workload.ts';
+
+/** The counters of one server. */
+export interface ServerCounters {
+  /** The standby's name; null for the primary. */
+  readonly server: string | null;
+  readonly seconds: number;
+  /** The statements of the scenario, by name. */
+  readonly named: ReadonlyMap<string, StatementCounters>;
+  /** Everything that runs regularly in the database, including those. */
+  readonly regular: readonly StatementCounters[];
+  readonly otherDatabases: readonly StatementCounters[];
+}
+
+const DIGITS = 4;
+/** A smaller share of other databases is not worth a key. */
+const LEAST_SHARE = 0.001;
+
+/** Returns `other_databases`, `totals` and `statements`. */
+export function measuredValues(servers: readonly ServerCounters[]): DraftMap {
+  const perSecond = (of: (each: StatementCounters) => number | null, part = wholeOf) => {
+    const all = servers.flatMap((own) => part(own).map((each) => [of(each), own.seconds] as const));
+    const known = all.filter(([value]) => value !== null);
+    return known.length > 0 ? known.reduce((sum, [value, time]) => sum + value! / time, 0) : null;
+  };
+  const time = perSecond((each) => each.time);
+  const others =
+    (perSecond(
+      (each) => each.time,
+      (own) => own.otherDatabases,
+    ) ?? 0) / (time || 1);
+  const totals = present({
+    calls: rate(perSecond(({ calls }) => calls)!),
+    execution_time: duration(time),
+    planning_time: duration(perSecond((each) => each.planTime)),
+    buffers: amount(perSecond((each) => each.buffers)),
+    wal_bytes: amount(perSecond((each) => each.walBytes)),
+  });
+  const statements = servers.flatMap((own) =>
+    [...own.named].map(([name, counters]) => [name, statementValues(counters, own)]),
+  );
+  return {
+    ...(others >= LEAST_SHARE && { other_databases: `${significant(100 * others, 3)}%` }),
+    totals,
+    statements: Object.fromEntries(statements),
+  };
+}
+
+function wholeOf({ regular, otherDatabases }: ServerCounters): readonly StatementCounters[] {
+  return [...regular, ...otherDatabases];
+}
+
+function statementValues(own: StatementCounters, { server, seconds }: ServerCounters): DraftMap {
+  const { calls, buffers, reads, plans, planTime } = own;
+  const mean = (total: number | null) => (total === null ? null : total / calls);
+  return present({
+    server,
+    calls: rate(calls / seconds),
+    rows: amount(mean(own.rows)),
+    execution_time: duration(mean(own.time)),
+    min_time: duration(own.minTime),
+    io_time: duration(mean(own.ioTime)),
+    planning_time: duration(plans && planTime ? planTime / plans : null),
+    buffers_hit: amount(mean(buffers && buffers - (reads ?? 0))),
+    buffers_read: amount(mean(reads)),
+    wal_bytes: amount(mean(own.walBytes)),
+    full_page_images: amount(mean(own.fullPageImages || null)),
+  });
+}
+
+function present(values: DraftMap): DraftMap {
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== null));
+}
+
+function rate(perSecond: number): string {
+  return rateText(significant(Math.min(perSecond, 1e7), DIGITS));
+}
+
+function duration(milliseconds: number | null): string | null {
+  return milliseconds === null ? null : writeRoughDuration(Math.max(0, milliseconds) / 1000);
+}
+
+function amount(value: number | null): number | null {
+  return value === null ? null : significant(Math.max(0, value), DIGITS);
+}

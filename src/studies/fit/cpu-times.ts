@@ -1,0 +1,158 @@
+/** Fits CPU times to the measured execution and planning times, and to the CPU utilization. */
+import { toSeconds } from '../../kernel/time.ts';
+import { DEFAULT_COSTS } from '../../postgres/costs.ts';
+import type { MeasuredStatement } from '../../scenario/measured-model.ts';
+import { type Call, cpuOf, type Loaded } from './samples.ts';
+import type { Trials } from './trials.ts';
+import { coveredShare } from './verify.ts';
+import { mayBlock, mayHideWaits, runningOf, withoutIo } from './waits.ts';
+
+/** Times are seconds on the reference CPU. */
+export interface CpuTimes {
+  readonly rowFactor: number;
+  readonly overheadFactor: number;
+  readonly statements: ReadonlyMap<string, StatementCpuTimes>;
+}
+
+export interface StatementCpuTimes {
+  readonly planning: number | null;
+  readonly startup: number;
+  readonly rowFactor: number;
+  readonly rowFactorLimit: number;
+}
+
+/** A statement that has a measured time and was simulated. */
+interface Timed {
+  readonly key: string;
+  readonly own: MeasuredStatement;
+  readonly call: Call;
+  readonly blocks: boolean;
+}
+
+/** How this server compares with the reference host, judging by statements that cannot wait. */
+interface Typical {
+  readonly startup: number;
+  readonly rowFactor: number;
+}
+
+const REFERENCE_STARTUP = toSeconds(DEFAULT_COSTS.statements.select.execute);
+const PAGE_READ = toSeconds(DEFAULT_COSTS.pageRead);
+/** A statement with more row work than this shows the cost of rows rather than of starting. */
+const MANY_ROWS = 100e-6;
+/** The ranges within which a whole server may be slower than the reference host's tight loops. */
+const ROW_FACTORS = [0.3, 6] as const;
+const STARTUP_FACTORS = [0.5, 8] as const;
+const OVERHEAD_FACTORS = [0.3, 12] as const;
+/** Assumed if no statement shows it. */
+const USUAL_FACTOR = 2;
+/** A statement's own factor covers this multiple of the most work that any of its calls did. */
+const LIMIT_MARGIN = 2;
+
+/** `latest` is the run that `calls` come from, with the times that it had; null for a probe. */
+export function fitCpuTimes(
+  trials: Trials,
+  calls: ReadonlyMap<string, Call>,
+  latest: { readonly loaded: Loaded; readonly times: CpuTimes } | null,
+): CpuTimes {
+  const timed = [...trials.measured.statements].flatMap(([key, own]): Timed[] => {
+    const call = calls.get(key);
+    const { sql = '' } = trials.statements.find((each) => each.key === key) ?? {};
+    return call && own.executionTime !== null
+      ? [{ key, own, call, blocks: mayBlock(sql, call) }]
+      : [];
+  });
+  const typical = typicalOf(timed);
+  const parts = timed.map((each) => cpuPartsOf(each, typical));
+  const guess = clamped(typical.startup / REFERENCE_STARTUP, OVERHEAD_FACTORS);
+  const balance = (latest && balanced(trials, parts, latest, guess)) ?? {
+    overheadFactor: guess,
+    ofCertain: 1,
+    ofDoubtful: 0,
+  };
+  const statements = parts.map(({ key, call, certain, doubtful, planning }) => {
+    const cpu = balance.ofCertain * certain + balance.ofDoubtful * doubtful;
+    const copies = Math.min(cpu / 2, call.reads * PAGE_READ * typical.rowFactor);
+    const scale = (cpu - copies) / usualCpu(call, typical);
+    const times: StatementCpuTimes = {
+      planning: planning && balance.ofCertain * planning,
+      startup: scale * typical.startup,
+      rowFactor: scale * typical.rowFactor,
+      rowFactorLimit: LIMIT_MARGIN * call.mostRowCpu,
+    };
+    return [key, times] as const;
+  });
+  const { overheadFactor } = balance;
+  return { rowFactor: typical.rowFactor, overheadFactor, statements: new Map(statements) };
+}
+
+function usualCpu({ rowCpu }: Call, { startup, rowFactor }: Typical): number {
+  return startup + rowFactor * rowCpu;
+}
+
+function typicalOf(timed: readonly Timed[]): Typical {
+  const clean = timed.filter(({ own, blocks }) => !mayHideWaits(own, blocks));
+  const cpu = ({ own, call }: Timed) => withoutIo(own) / call.stretch;
+  const long = clean.filter(({ call }) => call.rowCpu > MANY_ROWS);
+  const ofRows = median(long.map((each) => cpu(each) / each.call.rowCpu));
+  const rowFactor = clamped(ofRows ?? USUAL_FACTOR, ROW_FACTORS);
+  const short = clean.filter((each) => !long.includes(each));
+  const ofStartup = median(short.map((each) => cpu(each) / (REFERENCE_STARTUP + each.call.rowCpu)));
+  const startup = REFERENCE_STARTUP * clamped(ofStartup ?? USUAL_FACTOR, STARTUP_FACTORS);
+  return { startup, rowFactor };
+}
+
+/** The CPU time of one call's execution, and of planning it once if that was measured. */
+function cpuPartsOf({ key, own, call, blocks }: Timed, typical: Typical) {
+  const usual = usualCpu(call, typical) * call.stretch;
+  const { certain, doubtful } = runningOf(own, call, blocks, usual);
+  const planning = own.planningTime === null ? null : own.planningTime / call.planningStretch;
+  return {
+    key,
+    own,
+    call,
+    certain: certain / call.stretch,
+    doubtful: doubtful / call.stretch,
+    planning,
+  };
+}
+
+/**
+ * Makes the CPU utilization the measured one; null if there is none. What pg_stat_statements does
+ * not see becomes overhead. If that would be implausibly much, doubtful time was CPU time after all.
+ * If it would be too little, the measured times hide waits and are scaled down.
+ */
+function balanced(
+  { measured }: Trials,
+  parts: readonly ReturnType<typeof cpuPartsOf>[],
+  { loaded, times }: { readonly loaded: Loaded; readonly times: CpuTimes },
+  guess: number,
+) {
+  const { cpuUtilization, cores } = measured;
+  if (cpuUtilization === null || cores === null || loaded.onPrimary.size === 0) return null;
+  let charged = 0;
+  let scalable = 0;
+  for (const [key, sample] of loaded.onPrimary) {
+    const own = times.statements.get(key);
+    const fitted = own ? sample.executionCpu + (own.planning === null ? 0 : sample.planningCpu) : 0;
+    charged += cpuOf(sample) / loaded.seconds;
+    scalable += (cpuOf(sample) - fitted) / loaded.seconds / times.overheadFactor;
+  }
+  const wanted = (charged * cpuUtilization * cores * coveredShare(measured)) / loaded.busyCores;
+  const sum = (of: (part: (typeof parts)[number]) => number) =>
+    parts.reduce((all, each) => (each.own.server ? all : all + each.own.rate * of(each)), 0);
+  const certain = sum((each) => each.certain + (each.planning ?? 0) * each.call.plans);
+  const doubtful = sum((each) => each.doubtful);
+  const ofDoubtful = clamped((wanted - certain - 2 * guess * scalable) / doubtful || 0, [0, 1]);
+  const rest = wanted - certain - ofDoubtful * doubtful;
+  const overheadFactor = clamped(rest / scalable, [Math.min(1, guess / 2), OVERHEAD_FACTORS[1]]);
+  const ofCertain = clamped((wanted - overheadFactor * scalable) / certain, [0.05, 1]);
+  return { overheadFactor, ofCertain, ofDoubtful };
+}
+
+function median(values: readonly number[]): number | undefined {
+  return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)];
+}
+
+function clamped(value: number, [least, most]: readonly [number, number]): number {
+  return Math.min(most, Math.max(least, value));
+}

@@ -1,0 +1,139 @@
+/** Fits a scenario to its `measured` section: first the work, then the time. */
+import { significant } from '../../kernel/format.ts';
+import type { Measurements } from '../../scenario/measured-model.ts';
+import type { Machine } from '../../scenario/model.ts';
+import { instanceSpeed } from '../../scenario/resolve/measured.ts';
+import { writeRoughDuration } from '../../scenario/units.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { Changes, Simulator } from '../simulator.ts';
+import { copyOf, entriesAt } from '../size/values.ts';
+import { type CpuTimes, fitCpuTimes } from './cpu-times.ts';
+import { Locality } from './locality.ts';
+import { callsOf, primaryOf, type Samples } from './samples.ts';
+import { CannotCompare, Trials } from './trials.ts';
+import { type Verification, verify } from './verify.ts';
+import { fitWork } from './work.ts';
+
+export interface Fit {
+  /** The values to write into the scenario. */
+  readonly changes: Changes;
+  readonly verification: Verification;
+}
+
+interface Fitted {
+  readonly factors: ReadonlyMap<string, number>;
+  readonly shares?: ReadonlyMap<string, number>;
+  readonly times?: CpuTimes;
+}
+
+/** The runs at the measured load: the first ones settle the times, and more may move the keys. */
+const LEAST_RUNS = 2;
+const MOST_RUNS = 4;
+/** Keeps the seed of the final comparison apart from those of the fit. */
+const UNSEEN_SEED = 100;
+
+/**
+ * The primary of `run` is taken for the measured server. Throws `CannotCompare` if a trial is not a
+ * valid scenario.
+ */
+export async function fitScenario(
+  run: Run,
+  measured: Measurements,
+  simulator: Simulator,
+  onStep: (step: string) => void = () => {},
+): Promise<Fit> {
+  const trials = new Trials(run, simulator, measured);
+  const { seed } = run.scenario;
+  const machine = await machineOf(run, simulator);
+  const changesFor = (fitted: Fitted) => valuesOf(fitted, machine, trials);
+  const { factors, samples } = await fitWork(trials, (own) => changesFor({ factors: own }), onStep);
+  const locality = new Locality(trials);
+  const idle = { samples, onPrimary: samples, seconds: 1, busyCores: 0 };
+  let times = fitCpuTimes(trials, callsOf(idle, new Map()), null);
+  for (let round = 1; round <= (locality.isDone ? LEAST_RUNS : MOST_RUNS); round++) {
+    onStep(`fitting times and WAL, round ${round}`);
+    const changes = changesFor({ factors, shares: locality.shares, times });
+    const loaded = await trials.load(changes, seed + round);
+    const calls = callsOf(loaded, withTimes(samples, times));
+    locality.observe(calls);
+    times = fitCpuTimes(trials, calls, { loaded, times });
+  }
+  locality.finish();
+  onStep('comparing with the server');
+  const changes = changesFor({ factors, shares: locality.shares, times });
+  const verification = await verify(trials, changes, seed + UNSEEN_SEED);
+  return { changes: { ...changes, 'measured.model': recordOf(verification) }, verification };
+}
+
+/** The primary's machine with its whole profile, which an earlier fit may have set aside. */
+async function machineOf(run: Run, simulator: Simulator): Promise<Machine> {
+  const derived = await simulator.derive(run, { 'workload.costs': { with_profile: true } });
+  if (!derived.ok) throw new CannotCompare(derived.problems);
+  const { scenario } = derived.run;
+  return scenario.hosts.get(primaryOf(scenario).host)!.machine;
+}
+
+/** Gives probed calls the CPU time that they would have been charged under `times`. */
+function withTimes(samples: Samples, { statements }: CpuTimes): Samples {
+  return new Map(
+    [...samples].map(([key, sample]) => {
+      const own = statements.get(key);
+      const executionCpu = own && sample.calls * own.startup + sample.rowCpu * own.rowFactor;
+      return [key, { ...sample, executionCpu: executionCpu ?? sample.executionCpu }];
+    }),
+  );
+}
+
+/** Writes the fit as scenario values. Times become those on the measured instance type. */
+function valuesOf(fitted: Fitted, machine: Machine, { run, measured }: Trials): Changes {
+  const { statements } = measured;
+  const byHand = entriesAt(copyOf(run), 'workload', 'statements').filter(
+    ([key]) => !statements.has(key),
+  );
+  const { factors, shares, times } = fitted;
+  const instance = machine.instance?.name;
+  const speed = instanceSpeed(instance);
+  const factor = (value: number) => significant(Math.min(1e6, Math.max(0.001, value / speed)), 3);
+  const entries = [...statements.keys()].map((key) => {
+    const [selectivity, share, own] = [
+      factors.get(key),
+      shares?.get(key),
+      times?.statements.get(key),
+    ];
+    const values = {
+      ...(selectivity && { selectivity_factor: selectivity }),
+      ...(share && { active_share: `${significant(100 * share, 3)}%` }),
+      ...(own?.planning && { planning_time: writeRoughDuration(own.planning / speed) }),
+      ...(own && { startup_time: writeRoughDuration(own.startup / speed) }),
+      ...(own?.rowFactorLimit && {
+        row_factor: factor(own.rowFactor),
+        row_factor_limit: writeRoughDuration(own.rowFactorLimit),
+      }),
+    };
+    return [key, values] as const;
+  });
+  return {
+    ...(instance && { 'measured.instance': instance }),
+    'workload.statements': Object.fromEntries([
+      ...entries.filter(([, own]) => Object.keys(own)[0]),
+      ...byHand,
+    ]),
+    'workload.costs': {
+      row_factor: factor(times?.rowFactor ?? 1),
+      overhead_factor: factor(times?.overheadFactor ?? 1),
+      ...(machine.profile.hasOwnCosts && { with_profile: true }),
+    },
+  };
+}
+
+function recordOf({ totals, busyCores, overlap }: Verification): Changes {
+  const { executionTime, planningTime, buffers, walBytes } = totals;
+  return {
+    ...(executionTime && { execution_time: writeRoughDuration(executionTime.model) }),
+    ...(planningTime && { planning_time: writeRoughDuration(planningTime.model) }),
+    ...(buffers && { buffers: significant(buffers.model, 4) }),
+    ...(walBytes && { wal_bytes: significant(walBytes.model, 4) }),
+    busy_cores: significant(busyCores, 4),
+    ...(overlap !== null && { overlap: `${significant(100 * overlap, 4)}%` }),
+  };
+}

@@ -1,0 +1,179 @@
+/** The runs of a fit or a verification, each at a bounded cost. */
+import { SECOND, toSeconds } from '../../kernel/time.ts';
+import type { MeasuredStatement, Measurements } from '../../scenario/measured-model.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { type Problem, problemText } from '../../scenario/problem.ts';
+import { readScripts } from '../../scenario/scripts.ts';
+import { writeDuration } from '../../scenario/units.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { rateText } from '../load.ts';
+import type { Changes, Simulator } from '../simulator.ts';
+import { copyOf, mapAt } from '../size/values.ts';
+import { type Loaded, loadedOf, primaryOf, type Samples, samplesOf } from './samples.ts';
+
+/** A trial could not be derived from the scenario. */
+export class CannotCompare extends Error {
+  readonly problems: readonly Problem[];
+
+  constructor(problems: readonly Problem[]) {
+    super(problems.map(problemText).join('; '));
+    this.problems = problems;
+  }
+}
+
+/** A statement of a script. `key` is its name, or its text if it has none. */
+export interface ScriptStatement {
+  readonly key: string;
+  readonly sql: string;
+  readonly transaction: string;
+}
+
+/** The real CPU seconds of simulating a call and a buffer access, roughly. */
+const PER_CALL = 60e-6;
+const PER_BUFFER = 0.6e-6;
+/** The real CPU seconds to spend on a probe, and on a run at the measured load. */
+const PROBE_WORK = 1.2;
+const LOAD_WORK = 2;
+/** A transaction that would take longer to simulate once is left out of probes. */
+const LONGEST_CALL_WORK = 20;
+const MOST_PROBE_CALLS = 500;
+/** A transaction with fewer calls in a probe gets a paced session, so that none is missed. */
+const FEW_CALLS = 15;
+const SHORTEST_PROBE = 5;
+/** The lowest checkpoint_timeout, in seconds. */
+const SHORTEST_CYCLE = 30;
+const CONNECTION_KEYS = ['connect', 'protocol', 'zone', 'options', 'sslmode', 'database'];
+const JUDGEMENTS = ['faults', 'observe', 'slo', 'expect', 'claims', 'invariants', 'alerts', 'size'];
+
+export function scriptStatements(scenario: Scenario): ScriptStatement[] {
+  return [...readScripts(scenario)].flatMap(([transaction, parsed]) =>
+    (parsed.ok ? parsed.program.commands : []).flatMap((command) => {
+      if (command.kind !== 'statement') return [];
+      const { name, sql } = command.origin;
+      return { key: name ?? sql, sql, transaction };
+    }),
+  );
+}
+
+export class Trials {
+  readonly run: Run;
+  readonly measured: Measurements;
+  readonly statements: readonly ScriptStatement[];
+  private readonly simulator: Simulator;
+
+  constructor(run: Run, simulator: Simulator, measured: Measurements) {
+    this.run = run;
+    this.simulator = simulator;
+    this.measured = measured;
+    this.statements = scriptStatements(run.scenario);
+  }
+
+  /** Runs the transactions that have any of `keys` many times on an idle server. */
+  async probe(changes: Changes, seed: number, keys: readonly string[]): Promise<Samples> {
+    const counts = this.probeCounts(keys);
+    const busy = [...counts].reduce((sum, [name, count]) => sum + count * this.timeOf(name), 0);
+    const seconds = Math.ceil(Math.max(SHORTEST_PROBE, 3 * busy));
+    const clients = this.probeClients(counts, seconds);
+    if (Object.keys(clients).length === 0) return new Map();
+    const start = { full_page_images: 'logged', prepared_plans: 'cached' };
+    const own = { 'workload.clients': clients, duration: `${seconds}s`, warmup: '0s', start };
+    const { result } = await this.simulate({ ...changes, ...own }, seed);
+    return samplesOf(result.statements);
+  }
+
+  /** Runs the scenario, or as much of it as is affordable. */
+  async load(changes: Changes, seed: number): Promise<Loaded> {
+    const { run, result } = await this.simulate({ ...changes, ...this.shortened() }, seed);
+    return loadedOf(run.scenario, result);
+  }
+
+  private async simulate(changes: Changes, seed: number) {
+    const unjudged = JUDGEMENTS.filter((key) => key in this.run.values).map((key) => [key, null]);
+    const all = { ...Object.fromEntries(unjudged), ...changes };
+    const derived = await this.simulator.derive(this.run, all);
+    if (!derived.ok) throw new CannotCompare(derived.problems);
+    const [result] = await this.simulator.simulate([{ run: derived.run, seed }]);
+    return { run: derived.run, result: result! };
+  }
+
+  /** A shorter run starts where it logs full-page images at the mean rate of the whole run. */
+  private shortened(): Changes {
+    const { scenario } = this.run;
+    const whole = toSeconds(scenario.duration);
+    const statements = [...this.measured.statements.values()];
+    const workRate = statements.reduce((sum, each) => sum + each.rate * workOf(each), 0);
+    const seconds = Math.max(1, Math.round(LOAD_WORK / workRate));
+    const { isSteady, sinceCheckpoint, areImagesLogged } = primaryOf(scenario).start;
+    const hasPilot = !isSteady && !areImagesLogged && (this.measured.totals.walBytes ?? 1) > 0;
+    if (whole <= (hasPilot ? 2 : 1) * seconds) return {};
+    const length = { duration: `${seconds}s`, warmup: '0s' };
+    if (hasPilot && whole >= SHORTEST_CYCLE) {
+      const cycle = Math.min(whole, toSeconds(primaryOf(scenario).settings.checkpoint_timeout));
+      const timeout = `${Math.round(cycle)}s`;
+      return { ...length, 'start.steady': true, 'postgresql.checkpoint_timeout': timeout };
+    }
+    if (!hasPilot && sinceCheckpoint === undefined) return length;
+    // Images thin out, so their mean rate comes before the middle.
+    const since = (sinceCheckpoint ?? 0) + Math.round(0.4 * (whole - seconds)) * SECOND;
+    return { ...length, 'start.since_checkpoint': writeDuration(since) };
+  }
+
+  /** Shares the work among transactions by the square root of their share of the load. */
+  private probeCounts(keys: readonly string[]): Map<string, number> {
+    const wanted = this.statements.filter(({ key }) => keys.includes(key));
+    const names = [...new Set(wanted.map(({ transaction }) => transaction))];
+    const weights = names.map((name) =>
+      Math.sqrt(this.sum(name, (each) => each.rate * (each.executionTime ?? workOf(each)))),
+    );
+    const total = weights.reduce((sum, each) => sum + each, 0);
+    return new Map(
+      names.flatMap((name, i): [string, number][] => {
+        const work = this.sum(name, workOf);
+        const count = Math.round((PROBE_WORK * weights[i]!) / total / work) || 0;
+        const least = Math.min(FEW_CALLS, Math.ceil((0.2 * PROBE_WORK) / work));
+        if (work > LONGEST_CALL_WORK) return [];
+        return [[name, Math.min(MOST_PROBE_CALLS, Math.max(least, count))]];
+      }),
+    );
+  }
+
+  /** Each transaction keeps the connection of the first group that runs it. */
+  private probeClients(counts: ReadonlyMap<string, number>, seconds: number): Changes {
+    const values = copyOf(this.run);
+    const clients: Record<string, object> = {};
+    const left = new Map(counts);
+    for (const { name, run } of this.run.scenario.workload.clients.values()) {
+      const written = Object.entries(mapAt(values, 'workload', 'clients', name));
+      const connection = Object.fromEntries(
+        written.filter(([key]) => CONNECTION_KEYS.includes(key)),
+      );
+      const own = [...left].filter(([each]) => run.some(({ transaction }) => transaction === each));
+      for (const [transaction] of own) left.delete(transaction);
+      const frequent = own.filter(([, count]) => count >= FEW_CALLS);
+      const rate = rateText(frequent.reduce((sum, [, count]) => sum + count, 0) / seconds);
+      if (frequent.length > 0)
+        clients[name] = { ...connection, count: 4, rate, run: Object.fromEntries(frequent) };
+      for (const [transaction, count] of own.filter((each) => !frequent.includes(each))) {
+        const every = writeDuration(Math.floor((seconds * SECOND) / count));
+        const paced = { ...connection, starts: '0s', every, run: transaction };
+        clients[name in clients ? `paced_${Object.keys(clients).length}` : name] = paced;
+      }
+    }
+    return clients;
+  }
+
+  private timeOf(transaction: string): number {
+    return this.sum(transaction, ({ executionTime }) => executionTime ?? 0);
+  }
+
+  private sum(transaction: string, of: (statement: MeasuredStatement) => number): number {
+    return this.statements
+      .filter((each) => each.transaction === transaction)
+      .flatMap(({ key }) => this.measured.statements.get(key) ?? [])
+      .reduce((sum, each) => sum + of(each), 0);
+  }
+}
+
+function workOf({ buffers }: MeasuredStatement): number {
+  return PER_CALL + PER_BUFFER * (buffers ?? 0);
+}

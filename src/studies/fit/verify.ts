@@ -1,0 +1,150 @@
+/** Compares a scenario with a server's measurements, in total and statement by statement. */
+import { type Compared, type Match, matchOf } from '../../measure/match.ts';
+import type { MeasuredStatement, Measurements } from '../../scenario/measured-model.ts';
+import { compared } from '../../scenario/resolve/measured.ts';
+import type { Changes } from '../simulator.ts';
+import { type Call, callsOf, cpuOf, type Loaded } from './samples.ts';
+import type { Trials } from './trials.ts';
+
+export interface Verification extends Match {
+  /** The calls per second of the measured statements: on the server, and in the scenario. */
+  readonly calls: Compared;
+  /** The model's busy cores on the primary, under the measured load. */
+  readonly busyCores: number;
+  /** The share of the server's execution time that belongs to statements of the scenario. */
+  readonly coverage: number;
+  /** By their execution time on the server or in the model, whichever is higher. */
+  readonly statements: readonly ComparedStatement[];
+}
+
+/** Means per call, with times in seconds; null if the server did not report the figure. */
+export interface ComparedStatement {
+  readonly name: string;
+  /** The server's calls per second. */
+  readonly rate: number;
+  /** False if no call of it ended in the model; its figures there are then zero. */
+  readonly isSimulated: boolean;
+  readonly executionTime: Compared | null;
+  readonly buffers: Compared | null;
+  readonly reads: Compared | null;
+  readonly walBytes: Compared | null;
+  readonly rows: Compared | null;
+}
+
+/** A statement with fewer calls in the run, and more than this share of the time, is probed too. */
+const FEW_CALLS = 300;
+const LEAST_SHARE = 0.01;
+
+/** The model's figures are weighted by the server's calls, so a different mix does not count. */
+export async function verify(
+  trials: Trials,
+  changes: Changes,
+  seed: number,
+): Promise<Verification> {
+  const { measured } = trials;
+  const loaded = await trials.load(changes, seed);
+  const all = measured.totals.executionTime ?? 0;
+  const rare = [...measured.statements].filter(([key, own]) => {
+    const calls = loaded.samples.get(key)?.calls ?? 0;
+    return calls === 0 || (calls < FEW_CALLS && timeRate(own) > LEAST_SHARE * all);
+  });
+  const probe = await trials.probe(
+    changes,
+    seed,
+    rare.map(([key]) => key),
+  );
+  return verificationOf(measured, loaded, callsOf(loaded, probe));
+}
+
+/** The share of the primary's execution time that belongs to the measured statements. */
+export function coveredShare({ totals, statements }: Measurements): number {
+  const all = [...statements.values()];
+  const ofStandbys = all.reduce((sum, each) => sum + (each.server ? timeRate(each) : 0), 0);
+  const ofPrimary = all.reduce((sum, each) => sum + (each.server ? 0 : timeRate(each)), 0);
+  const whole = (totals.executionTime ?? 0) - ofStandbys;
+  return whole > ofPrimary ? ofPrimary / whole : 1;
+}
+
+function timeRate({ rate, executionTime }: MeasuredStatement): number {
+  return rate * (executionTime ?? 0);
+}
+
+function verificationOf(
+  measured: Measurements,
+  loaded: Loaded,
+  calls: ReadonlyMap<string, Call>,
+): Verification {
+  const { totals, cores } = measured;
+  const entries = [...measured.statements];
+  const sum = (of: (call: Call) => number) =>
+    entries.reduce((all, [key, { rate }]) => {
+      const call = calls.get(key);
+      return call ? all + rate * of(call) : all;
+    }, 0);
+  const execution = sum((call) => call.execution);
+  const busyCores = busyCoresOf(measured, loaded, calls);
+  const all = {
+    executionTime: compared(totals.executionTime, execution),
+    planningTime: compared(
+      totals.planningTime,
+      sum((call) => call.planning),
+    ),
+    buffers: compared(
+      totals.buffers,
+      sum((call) => call.buffers),
+    ),
+    walBytes: compared(
+      totals.walBytes,
+      sum((call) => call.walBytes),
+    ),
+    cpuUtilization: compared(measured.cpuUtilization, cores && busyCores / cores),
+  };
+  const shared = entries.reduce((share, [key, own]) => {
+    const inModel = (own.rate * (calls.get(key)?.execution ?? 0)) / execution || 0;
+    return share + Math.min(inModel, timeRate(own) / totals.executionTime!);
+  }, 0);
+  const weight = ({ rate, executionTime: time }: ComparedStatement) =>
+    rate * (time ? Math.max(time.server, time.model) : 1);
+  const simulated = entries.reduce((n, [key]) => n + (loaded.samples.get(key)?.calls ?? 0), 0);
+  return {
+    ...matchOf(all, totals.executionTime ? Math.min(1, shared) : null, measured.otherDatabases),
+    calls: {
+      server: entries.reduce((n, [, { rate }]) => n + rate, 0),
+      model: simulated / loaded.seconds,
+    },
+    busyCores,
+    coverage: coveredShare(measured),
+    statements: entries
+      .map(([key, own]) => comparedStatement(key, own, calls.get(key)))
+      .sort((a, b) => weight(b) - weight(a)),
+  };
+}
+
+/** Corrects the run's CPU time for the calls that it had too many or too few of. */
+function busyCoresOf(
+  { statements }: Measurements,
+  { onPrimary, seconds, busyCores }: Loaded,
+  calls: ReadonlyMap<string, Call>,
+): number {
+  let [simulated, expected] = [0, 0];
+  for (const [key, { rate, server }] of statements) {
+    const [sample, call] = [onPrimary.get(key), calls.get(key)];
+    if (sample) simulated += cpuOf(sample) / seconds;
+    if (call && server === null) expected += rate * cpuOf(call);
+  }
+  return simulated > 0 ? (busyCores * expected) / simulated : busyCores + expected;
+}
+
+function comparedStatement(name: string, own: MeasuredStatement, call?: Call): ComparedStatement {
+  const { execution = 0, buffers = 0, reads = 0, walBytes = 0, rows = 0 } = call ?? {};
+  return {
+    name,
+    rate: own.rate,
+    isSimulated: call !== undefined,
+    executionTime: compared(own.executionTime, execution),
+    buffers: compared(own.buffers, buffers),
+    reads: compared(own.reads, reads),
+    walBytes: compared(own.walBytes, walBytes),
+    rows: compared(own.rows, Number.isNaN(rows) ? null : rows),
+  };
+}
