@@ -19,13 +19,13 @@ export type Pgherd = (
   words: readonly string[],
 ) => Promise<{ status: number | null; out: string; err: string }>;
 
-/** Runs the source of this checkout in a new process. */
-export const fromSource: Pgherd = async (words) => {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    ['--import', 'tsx', 'src/cli/main.ts', ...words],
-    { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 28 },
-  );
+/** Runs the built command of this checkout in a new process. */
+export const fromBuild: Pgherd = async (words) => {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['dist/bin/main.js', ...words], {
+    cwd: ROOT,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+  });
   return { status, out: stdout, err: stderr };
 };
 
@@ -35,18 +35,18 @@ export function importCluster(
   cluster: string,
   base: Base,
   scenario: string,
-  pgherd: Pgherd = fromSource,
+  pgherd: Pgherd = fromBuild,
 ): Promise<number> {
   return withCopy(application, cluster, {}, async (server) => {
     const hardware = [
       ...['--cores', '1', '--memory', `${Math.floor(totalmem() / 2 ** 30)}GB`],
       ...['--cpu', `${(100 * base.cpuUtilization).toFixed(1)}%`],
     ];
-    const takesHardware = (await pgherd(['import', '--help'])).out.includes('--cpu');
     const start = performance.now();
     const { status, err } = await pgherd([
       ...['import', server.url(DATABASE), '--period', `${base.seconds}s`],
-      ...(takesHardware ? hardware : []),
+      ...hardware,
+      ...['--protocol', application.protocol],
       ...['-o', scenario, '--force'],
     ]);
     if (status !== 0 && status !== 1) throw new Error(`pgherd import failed: ${err}`);
@@ -55,13 +55,11 @@ export function importCluster(
 }
 
 /** Returns the values that a user knows and that Postgres does not report. */
-function knownFacts({ protocol }: Application, { roundTripMs, flushMs }: Base): object {
+function knownFacts({ roundTripMs, flushMs }: Base): object {
   return {
-    'hardware.db.cores': 1,
     'hardware.db.disk': { kind: 'nvme', fsync: `${flushMs.toFixed(3)}ms` },
     'network.rtt': { 'same-zone': `${roundTripMs.toFixed(3)}ms` },
     [`${APP}.count`]: CONNECTIONS,
-    [`${APP}.protocol`]: protocol,
   };
 }
 
@@ -74,7 +72,7 @@ export async function predict(
   base: Base,
   scenario: string,
   questions: readonly Question[] = QUESTIONS,
-  pgherd: Pgherd = fromSource,
+  pgherd: Pgherd = fromBuild,
 ): Promise<Omit<Prediction, 'importSeconds'>> {
   const failures: string[] = [];
   const json = async (words: readonly string[]) => {
@@ -84,9 +82,10 @@ export async function predict(
     return null;
   };
   const simulate = (command: string, changes: object) => {
-    const set = Object.entries({ ...knownFacts(application, base), ...changes }).flatMap(
-      ([path, value]) => ['--set', `${path}=${JSON.stringify(value)}`],
-    );
+    const set = Object.entries({ ...knownFacts(base), ...changes }).flatMap(([path, value]) => [
+      '--set',
+      `${path}=${JSON.stringify(value)}`,
+    ]);
     return json([command, scenario, '--base-only', '--jobs', '1', ...set, '--json', '-']);
   };
   const run = async (changes: object, answer: (metrics: Reading) => number | null) => {
@@ -134,7 +133,7 @@ export async function predict(
         milliseconds('latency.p99'),
       ),
   };
-  const verified: Match | null = await json(['verify', scenario, '--json']);
+  const verified: Match | null = await json(['verify', scenario, '--json', '-']);
   const answers = {} as Record<Question, number | null>;
   for (const question of QUESTIONS) {
     answers[question] = questions.includes(question) ? await predictions[question]() : null;

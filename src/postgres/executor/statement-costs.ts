@@ -1,7 +1,7 @@
 /**
  * CPU costs that were fitted to a real server's measurements of a statement. They scale the work
- * that the model does rather than replace it, so they still respond to another plan, protocol, cache
- * or CPU. Times are those of the reference CPU.
+ * that the model does rather than replace it, so they still respond to another plan, protocol,
+ * cache or CPU. Times are those of the reference CPU.
  */
 import type { Nanoseconds } from '../../kernel/time.ts';
 

@@ -1,4 +1,4 @@
-/** The keys that `pgherd import` and `pgherd fit` write: measurements, and what is fitted to them. */
+/** A server's measurements, and the keys that `pgherd import` and `pgherd fit` fit to them. */
 import {
   amount,
   count,

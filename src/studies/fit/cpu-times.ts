@@ -42,7 +42,9 @@ const MANY_ROWS = 100e-6;
 /** The ranges within which a whole server may be slower than the reference host's tight loops. */
 const ROW_FACTORS = [0.3, 6] as const;
 const STARTUP_FACTORS = [0.5, 8] as const;
-const OVERHEAD_FACTORS = [0.3, 12] as const;
+const OVERHEAD_FACTORS = [0.3, 30] as const;
+/** With more overhead than this, doubtful time is the likelier use of the CPU. */
+const PLAUSIBLE_OVERHEAD = 15;
 /** Assumed if no statement shows it. */
 const USUAL_FACTOR = 2;
 /** A statement's own factor covers this multiple of the most work that any of its calls did. */
@@ -142,7 +144,10 @@ function balanced(
     parts.reduce((all, each) => (each.own.server ? all : all + each.own.rate * of(each)), 0);
   const certain = sum((each) => each.certain + (each.planning ?? 0) * each.call.plans);
   const doubtful = sum((each) => each.doubtful);
-  const ofDoubtful = clamped((wanted - certain - 2 * guess * scalable) / doubtful || 0, [0, 1]);
+  const ofDoubtful = clamped(
+    (wanted - certain - PLAUSIBLE_OVERHEAD * scalable) / doubtful || 0,
+    [0, 1],
+  );
   const rest = wanted - certain - ofDoubtful * doubtful;
   const overheadFactor = clamped(rest / scalable, [Math.min(1, guess / 2), OVERHEAD_FACTORS[1]]);
   const ofCertain = clamped((wanted - overheadFactor * scalable) / certain, [0.05, 1]);

@@ -28,7 +28,7 @@ interface Fitted {
 
 /** The runs at the measured load: the first ones settle the times, and more may move the keys. */
 const LEAST_RUNS = 2;
-const MOST_RUNS = 4;
+const MOST_RUNS = 3;
 /** Keeps the seed of the final comparison apart from those of the fit. */
 const UNSEEN_SEED = 100;
 
@@ -48,7 +48,7 @@ export async function fitScenario(
   const changesFor = (fitted: Fitted) => valuesOf(fitted, machine, trials);
   const { factors, samples } = await fitWork(trials, (own) => changesFor({ factors: own }), onStep);
   const locality = new Locality(trials);
-  const idle = { samples, onPrimary: samples, seconds: 1, busyCores: 0 };
+  const idle = { samples, onPrimary: samples, seconds: 1, busyCores: 0, cores: 1 };
   let times = fitCpuTimes(trials, callsOf(idle, new Map()), null);
   for (let round = 1; round <= (locality.isDone ? LEAST_RUNS : MOST_RUNS); round++) {
     onStep(`fitting times and WAL, round ${round}`);

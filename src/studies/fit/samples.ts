@@ -24,19 +24,21 @@ export interface Loaded {
   readonly onPrimary: Samples;
   readonly seconds: number;
   readonly busyCores: number;
+  readonly cores: number;
 }
 
 /** The means of one call at the measured load, with times in seconds. */
 export interface Call extends Sample {
-  /** Elapsed time without waits for locks and I/O, divided by CPU time: in execution, and planning. */
+  /** Elapsed time, without waits for locks and I/O, per CPU time: in execution, and planning. */
   readonly stretch: number;
   readonly planningStretch: number;
 }
 
-/** With fewer calls, a statement's stretch leans on that of all statements of its length. */
+/** With fewer calls, a long statement's stretch leans on that of all long ones. */
 const ENOUGH_CALLS = 50;
-/** A longer call shares its core with others, and a shorter one mostly suffers from cold caches. */
-const LONG_CALL = 500e-6;
+/** Linux lets a shorter call finish within its time slice. */
+const LONG_CALL = 1.5e-3;
+const HIGHEST_UTILIZATION = 0.8;
 
 export function primaryOf({ servers }: Scenario): Server {
   return [...servers.values()].find(({ standbyOf }) => standbyOf === null)!;
@@ -61,6 +63,7 @@ export function loadedOf(scenario: Scenario, { statements = [], metrics }: RunRe
     samples: samplesOf(statements),
     onPrimary: samplesOf(statements.filter(({ server }) => server === name)),
     seconds: toSeconds(scenario.duration - scenario.warmup),
+    cores,
     busyCores: cores * read(metrics, `servers.${name}`).value('cpu.utilization')!,
   };
 }
@@ -96,24 +99,28 @@ export function cpuOf({ executionCpu, planningCpu, overheadCpu }: Sample): numbe
 
 /**
  * Combines a run at the measured load with a probe, which has more calls of rare statements. Work
- * comes from both. Waiting, reads and WAL depend on the load, so they come from that run if possible.
+ * comes from both. Waiting, reads and WAL depend on the load, so that run's are preferred.
+ *
+ * A real backend waits for a core before its timer starts, and the model's between its bursts. So a
+ * short call is stretched only by cold caches and CPU speed. A long one also shares its core.
  */
-export function callsOf({ samples }: Loaded, probe: Samples): ReadonlyMap<string, Call> {
+export function callsOf(run: Loaded, probe: Samples): ReadonlyMap<string, Call> {
+  const { samples, onPrimary, seconds, busyCores, cores } = run;
   const isLong = ({ executionCpu, calls }: Sample) => executionCpu / calls > LONG_CALL;
-  const all = sumOf([...samples.values()]);
-  const ofLength = (long: boolean) =>
-    sumOf([...samples.values()].filter((each) => isLong(each) === long)) ?? all;
-  const [short, long] = [ofLength(false), ofLength(true)];
+  const ofPrimary = sumOf([...onPrimary.values()]);
+  const alone = (ofPrimary && (busyCores * seconds) / cpuOf(ofPrimary)) || 1;
+  const shared = alone / (1 - Math.min(HIGHEST_UTILIZATION, busyCores / cores));
+  const long = sumOf([...samples.values()].filter(isLong));
   const keys = new Set([...samples.keys(), ...probe.keys()]);
   return new Map(
     [...keys].map((key): [string, Call] => {
       const own = samples.get(key);
       const both = sumOf([own, probe.get(key)])!;
-      const like = (isLong(both) ? long : short) ?? both;
+      const like = long ?? both;
       const weight = own ? own.calls / (own.calls + ENOUGH_CALLS) : 0;
-      const stretch = weight * stretchOf(own ?? like) + (1 - weight) * stretchOf(like);
-      const planned = [own, all, both].find((each) => each && each.plans >= ENOUGH_CALLS) ?? both;
-      const planningStretch = planned.planning / planned.planningCpu || 1;
+      const seen = weight * stretchOf(own ?? like) + (1 - weight) * stretchOf(like);
+      const stretch = Math.min(seen, isLong(both) ? shared : alone);
+      const planningStretch = Math.min(alone, both.planning / both.planningCpu || 1);
       const mean = meanOf(both);
       const { waiting, reads, walBytes } = meanOf(own ?? both);
       const execution = mean.executionCpu * stretch + waiting;

@@ -14,7 +14,7 @@ export interface FittedWork {
 
 const RANGE: SearchRange = { least: 0.001, most: 1e6, tolerance: 1.06, elasticity: 0.8 };
 /** Each round has Postgres plan the statements again. */
-const MOST_ROUNDS = 5;
+const MOST_ROUNDS = 4;
 /** The model's B-trees may have a level more or less, which no parameter should make up for. */
 const BUFFER_SLACK = 3;
 /** Another round is not worth a statement whose error is below this share of the load. */

@@ -52,7 +52,7 @@ function warnOfUnused(
 ): void {
   const known = scriptsOf(transactions).flatMap(({ text }) => statementNames(text));
   for (const name of names.filter((each) => !known.includes(each))) {
-    const why = `has no effect, since no script has the line \`-- name: ${name}\` above a statement`;
+    const why = `has no effect, since no script has the line \`-- name: ${name}\``;
     const hints = { atKey: true, nearest: nearest(name, known) };
     findings.warning('unused-definition', ['workload', 'statements', name], why, hints);
   }
