@@ -8,6 +8,7 @@ import type { ParameterDraw } from '../../sql/compile/parameters.ts';
 import { nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
 import type { PlanAnswer } from '../../sql/compile/request.ts';
 import type { TableFacts } from '../../sql/compile/tables/facts.ts';
+import { keyColumns } from './key-columns.ts';
 import { LARGEST_KEPT, scaledKeys, shrink } from './scaled-keys.ts';
 import { mapValues } from './scenario-copies.ts';
 
@@ -108,7 +109,10 @@ function scaledDraw(draw: ParameterDraw, factor: number): ParameterDraw {
 
 function scaledScript(spec: TransactionSpec, workload: Workload, factor: number): TransactionSpec {
   if (spec.kind !== 'script') return spec;
-  return { ...spec, script: scaledKeys(spec.script, workload.variables, factor) };
+  return {
+    ...spec,
+    script: scaledKeys(spec.script, workload.variables, factor, keyColumns(workload)),
+  };
 }
 
 function mapRecord<Value>(
