@@ -40,6 +40,7 @@ export type WarningData =
   | { code: 'missed-expectation'; check: string }
   | { code: 'session-limit'; clients: string; sessions: number }
   | { code: 'within-noise'; check: string }
+  | { code: 'flat-check'; check: string }
   | { code: 'unconfirmed' }
   | { code: 'inexact-match'; verdict: 'fair' | 'poor' }
   | { code: 'unverified' }

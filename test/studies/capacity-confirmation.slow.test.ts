@@ -60,3 +60,31 @@ workload:
   expect(found.confirmation).toMatchObject({ hasWholeCycle: true, cycleSeconds: 30 });
   expect((await found.fullRunAt(found.set)).verdict).toBe('held');
 }, 120_000);
+
+test('a costly whole run replaces other seeds if a checkpoint cycle does not fit', async () => {
+  const [run] = loadScenario(`
+duration: 40s
+servers: {pg1: {}}
+postgresql: {checkpoint_timeout: 30s}
+slo: [latency.p99 < 300ms]
+workload:
+  pgbench: {scale: 1}
+  transactions: {slow: {script: "SELECT 1;\\n\\\\sleep 100 ms\\n"}}
+  clients:
+    web: {count: 4, run: simple-update, rate: 10/s}
+    batch: {count: 1, run: slow, rate: 4/s, starts: 36s}
+`).runs;
+  const confirmationAt = async (price) => {
+    const priced = (result) => {
+      const { 'clients.batch.latency.count': batch = 0, 'latency.count': all } = result.metrics;
+      return { ...result, work: price * (batch / all) * result.cost.transactions };
+    };
+    const simulate = async (requests) => (await simulator.simulate(requests)).map(priced);
+    const options = { transactions: 200, resolution: 0.2 };
+    const found = await findCapacity({ ...simulator, simulate }, [{ run, seed: 1 }], options);
+    return found.variants[0].confirmation;
+  };
+  // The batch runs 4 to 7 transactions a second for 4 s at the capacity, and only those cost work.
+  expect(await confirmationAt(1)).toMatchObject({ hasFullRun: true, seeds: [1] });
+  expect(await confirmationAt(10)).toMatchObject({ hasFullRun: false, seeds: [1, 2, 3] });
+}, 120_000);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checksDecidedByChance } from '../../src/studies/capacity/conclusion.ts';
+import { checksDecidedByChance, flatCheckWarnings } from '../../src/studies/capacity/conclusion.ts';
 
 const run = (factor, passes, kind = 'whole') => ({
   ...{ factor, passes, peakAt: null, trial: { kind } },
@@ -13,4 +13,18 @@ test.each([
   ['a pass above a failure', [run(3, true), run(2, false), run(1, true)], ['p99']],
 ])('checks decided by chance: %s', (_, runs, checks) => {
   expect(checksDecidedByChance(runs)).toEqual(checks);
+});
+
+const steady = (load, left) => ({
+  ...{ load, isSteady: true, passes: false, peakAt: null },
+  failed: [{ text: 'p99', left, right: 10 }],
+});
+
+test.each([
+  ['stalls at any load', [steady(900, 18), steady(300, 14), steady(100, 11)], ['p99']],
+  ['queueing', [steady(900, 400), steady(100, 11)], []],
+  ['a narrow range', [steady(120, 11), steady(100, 11)], []],
+  ['no failure', [], []],
+])('checks that hardly depend on the load: %s', (_, runs, checks) => {
+  expect(flatCheckWarnings(runs).map(({ check }) => check)).toEqual(checks);
 });

@@ -133,7 +133,9 @@ function confirmationNote(variants: Variants): string {
   if (all.length === 0) return '';
   const { seconds, vacuums, seeds, unconfirmedLoad } = all[0]!;
   const whole = all.every(({ hasFullRun }) => hasFullRun) ? ' and in the whole scenario' : '';
-  const onSeeds = `on ${seeds.length} seeds`;
+  const onSeeds = all.some((each) => each.seeds.length === 1)
+    ? 'on at least one seed'
+    : `on ${seeds.length} seeds`;
   if (variants.length > 1) return `Each capacity passed in the steady state${whole}, ${onSeeds}.`;
   const vacuumed = vacuums > 0 ? ` with ${vacuums} vacuum${vacuums === 1 ? '' : 's'}` : '';
   const isLowered = variants[0]!.capacity!.load < 0.99 * unconfirmedLoad;

@@ -21,6 +21,9 @@ import type { Explored } from './search.ts';
 /** With fewer transactions, fewer than 20 lie above the 99th percentile. */
 const FEW_TRANSACTIONS = 2000;
 
+/** The ratio of two loads over which a check must barely change to count as flat. */
+const WIDE_RANGE = 3;
+
 const CREDITS_EMPTIED =
   'the load would use up burst credits, so the search used `start.burst_credits: empty`. Set ' +
   'it to `full` for the capacity during a burst';
@@ -73,6 +76,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
       ...ofMatch,
       ...warnIf('start.burst_credits' in start, { code: 'assumed-value' }, CREDITS_EMPTIED),
       ...(capacity ? confirmationWarnings(confirmation, confirmed?.isWholeSkipped) : []),
+      ...(capacity ? flatCheckWarnings(all) : []),
       ...ownWarnings(run, limit, isClosed, confirmation),
       ...new Map(primaryWarnings(screened).map((each) => [each.text, each])).values(),
       ...codedWarnings(judged.trial.result).filter(
@@ -112,17 +116,48 @@ export function checksDecidedByChance(runs: readonly Judged[]): string[] {
     .flatMap(({ failed }) => failed.map(({ text }) => text));
 }
 
+/**
+ * Warns of each check that fails in the steady state over a wide range of loads with nearly the
+ * same value. The load at which such a check begins to pass says little about the hardware.
+ */
+export function flatCheckWarnings(runs: readonly Judged[]): Warning[] {
+  const [low, ...higher] = runs
+    .filter(({ isSteady, passes }) => isSteady && !passes)
+    .sort((a, b) => a.load - b.load);
+  return (low?.failed ?? []).flatMap(({ text: check, left, right }): Warning[] => {
+    const excessOf = (own: number | null, limit: number | null) =>
+      own && limit ? Math.max(own / limit, limit / own) : Infinity;
+    const high = higher.findLast(({ load, peakAt, failed }) => {
+      const same = failed.find(({ text }) => text === check);
+      if (!same || peakAt !== low!.peakAt || load < WIDE_RANGE * low!.load) return false;
+      const growth = excessOf(same.left, same.right) / excessOf(left, right);
+      return growth > 0 && growth < Math.sqrt(load / low!.load);
+    });
+    if (high === undefined) return [];
+    const { left: own, right: limit } = high.failed.find(({ text }) => text === check)!;
+    const text =
+      `${check} hardly depends on the load: in the steady state it fails at ` +
+      `${Math.round(low!.load)} tps, and at ${Math.round(high.load)} tps it misses its limit by ` +
+      `a factor of only ${excessOf(own, limit).toFixed(1)}. Short runs pass there, so the likely ` +
+      'cause is stalls during checkpoints or vacuum. A looser limit or a faster disk may allow ' +
+      'many times the load, and a run that starts before the first checkpoint may pass';
+    return [{ code: 'flat-check', check, text }];
+  });
+}
+
 function confirmationWarnings(
   done: CapacityConfirmation | null,
   isWholeSkipped = false,
 ): Warning[] {
   if (done === null) return [{ code: 'unconfirmed', text: NOT_CONFIRMED }];
-  const { seconds, cycleSeconds, hasWholeCycle, withinNoise } = done;
+  const { seconds, cycleSeconds, hasWholeCycle, withinNoise, seeds } = done;
   const gaps = [
     !hasWholeCycle &&
       `only ${formatRoughSeconds(seconds)} of a checkpoint cycle of about ` +
         `${formatRoughSeconds(cycleSeconds!)} were simulated`,
-    isWholeSkipped && 'the whole scenario was not run',
+    isWholeSkipped &&
+      'the whole scenario was not run, so stalls that are seconds apart may be missed',
+    seeds.length === 1 && 'only one seed was run',
   ].filter(Boolean);
   const partly =
     'the capacity is only partly confirmed: to limit the time of the search, ' +

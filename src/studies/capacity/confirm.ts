@@ -9,11 +9,11 @@ import {
   workPerTransaction,
 } from '../confirmation.ts';
 import { scaleLoad } from '../load.ts';
-import { nominalRate, phasesOf } from '../load-profile.ts';
+import { freezePhase, nominalRate, type Phase, phasesOf } from '../load-profile.ts';
 import type { Changes, Derived } from '../simulator.ts';
 import { scopeOf, withoutFaults } from '../window.ts';
 import { bracketOf, LEAST_FACTOR, servedFactor } from './next-loads.ts';
-import { type PeakSearch, RESOLUTION, type SearchContext } from './peak-search.ts';
+import { PeakSearch, RESOLUTION, type SearchContext } from './peak-search.ts';
 import { type Judged, judgeTrial, limitingResults, type Rounds } from './probe.ts';
 
 export interface Confirmed {
@@ -35,6 +35,11 @@ type Subject = PeakSearch | 'whole';
 const STEADY_WORK = 3;
 /** The whole scenario is run if it takes no more work than this. */
 const WHOLE_WORK = 10;
+/**
+ * The limit if a run in the steady state covers under half a checkpoint cycle. Such a run can miss
+ * stalls on every seed, so the work of the other seeds and their pilots goes to the whole scenario.
+ */
+const WHOLE_WORK_FOR_SEEDS = 30;
 /** With `full`, a run in the steady state may take this many times its usual work. */
 const FULL_FACTOR = 10;
 /** The default resolution, by the work that confirmation has taken so far. */
@@ -52,6 +57,8 @@ const MOST_OTHER_PEAKS = 2;
 export class Confirmer {
   private readonly context: SearchContext;
   private readonly peaks: readonly PeakSearch[];
+  /** The phases whose cost is known: the peaks, and possibly the longest other one. */
+  private readonly priced: PeakSearch[];
   private readonly first: PeakSearch;
   private readonly isFull: boolean;
   private readonly done: { subject: Subject; probe: Judged }[] = [];
@@ -61,11 +68,13 @@ export class Confirmer {
   constructor(context: SearchContext, peaks: readonly PeakSearch[], isFull: boolean) {
     this.context = context;
     this.peaks = peaks;
+    this.priced = [...peaks];
     this.first = peaks[0]!;
     this.isFull = isFull;
   }
 
   async *run(): Rounds<Confirmed> {
+    if (this.skipsWhole(this.first.capacity!.factor)) yield* this.priceLongestPhase();
     let factor: number | null = this.firstFactor();
     while (factor !== null) {
       const runs: Runs | null = yield* this.confirm(factor);
@@ -73,6 +82,21 @@ export class Confirmer {
       factor = yield* this.lower();
     }
     return this.outcome({ passed: [], repeated: [] }, false);
+  }
+
+  /** Measures the longest phase that is not a peak, whose transactions may cost far less. */
+  private async *priceLongestPhase(): Rounds<void> {
+    const { simulator, run } = this.context;
+    const [longest] = phasesOf({ ...run.scenario, warmup: 0 })
+      .filter((phase) => this.peaks.every((peak) => distance(phase, peak.phase) > 0))
+      .filter((phase) => nominalRate(run.scenario, phase) > 0)
+      .sort((a, b) => b.to - b.from - (a.to - a.from));
+    if (longest === undefined) return;
+    const frozen = await simulator.derive(run, freezePhase(run, longest));
+    if (!frozen.ok) return;
+    const search = new PeakSearch(this.context, longest, frozen.run);
+    yield* search.measureToday();
+    if (search.windows.length > 0) this.priced.push(search);
   }
 
   private outcome(runs: Runs, isWholeSkipped: boolean): Confirmed {
@@ -97,6 +121,9 @@ export class Confirmer {
       if (!probe.passes) return this.fail(subject, probe);
       passed.set(subject, probe);
     }
+    const whole = passed.get('whole');
+    if (whole && this.replacesSeeds(factor))
+      return { passed: [...passed.values()], repeated: [whole] };
     const [tightest] = [...passed]
       .filter(([subject, probe]) => subject !== 'whole' || this.canRepeat(probe))
       .sort(([, a], [, b]) => leastMargin(a) - leastMargin(b));
@@ -151,7 +178,8 @@ export class Confirmer {
       .filter((peak) => coverageOf(peak.nearest(factor).trial).cycleSeconds !== null);
     const hasWhole = this.isFull || (this.wantsWhole && !this.skipsWhole(factor));
     const whole = hasWhole ? ['whole' as const] : [];
-    return [this.first, ...writing.slice(0, MOST_OTHER_PEAKS), ...whole];
+    const steady = [this.first, ...writing.slice(0, MOST_OTHER_PEAKS)];
+    return this.replacesSeeds(factor) ? [...whole, ...steady] : [...steady, ...whole];
   }
 
   /** Whether the whole scenario, without its faults, can decide a check. */
@@ -160,7 +188,19 @@ export class Confirmer {
   }
 
   private skipsWhole(factor: number): boolean {
+    return this.isWholeCostly(factor) && !this.replacesSeeds(factor);
+  }
+
+  private isWholeCostly(factor: number): boolean {
     return !this.isFull && this.wantsWhole && this.wholeWork(factor) > WHOLE_WORK;
+  }
+
+  /** Whether the whole scenario is run in place of other seeds, as the stricter test. */
+  private replacesSeeds(factor: number): boolean {
+    if (!this.isWholeCostly(factor) || this.wholeWork(factor) > WHOLE_WORK_FOR_SEEDS) return false;
+    const { trial } = this.first.nearest(factor);
+    const transactions = this.first.tpsAt(factor) * (coverageOf(trial).cycleSeconds ?? 0);
+    return transactions * workPerTransaction(trial.result) > 2 * STEADY_WORK;
   }
 
   private canRepeat(probe: Judged): boolean {
@@ -171,21 +211,18 @@ export class Confirmer {
     return trial.result.work ?? 0;
   }
 
-  /** Predicts the work of the whole scenario, charging each phase like the most similar peak. */
+  /** Predicts the work of the whole scenario, charging each phase like the most similar one. */
   private wholeWork(factor: number): number {
     const scenario = { ...this.context.run.scenario, warmup: 0 };
     return phasesOf(scenario).reduce((sum, phase) => {
-      const distance = ({ phase: { levels } }: PeakSearch) =>
-        [...phase.levels].reduce((all, [name, own]) => {
-          const other = levels.get(name)!;
-          return all + Math.abs(own - other) / (own + other || 1);
-        }, 0);
-      const peak = this.peaks.reduce((best, each) =>
-        distance(each) < distance(best) ? each : best,
+      const peak = this.priced.reduce((best, each) =>
+        distance(phase, each.phase) < distance(phase, best.phase) ? each : best,
       );
       const share = nominalRate(scenario, phase) / nominalRate(scenario, peak.phase) || 0;
       const transactions =
-        Math.min(1, share) * peak.tpsAt(factor) * toSeconds(phase.to - phase.from);
+        (this.peaks.includes(peak) ? Math.min(1, share) : share) *
+        peak.tpsAt(factor) *
+        toSeconds(phase.to - phase.from);
       return sum + transactions * workPerTransaction(peak.nearest(factor).trial.result);
     }, 0);
   }
@@ -230,6 +267,14 @@ export class Confirmer {
 }
 
 type Runs = Pick<Confirmed, 'passed' | 'repeated'>;
+
+/** Returns how much the levels of two phases differ: up to 1 for each client group. */
+function distance(a: Phase, b: Phase): number {
+  return [...a.levels].reduce((all, [name, own]) => {
+    const other = b.levels.get(name)!;
+    return all + Math.abs(own - other) / (own + other || 1);
+  }, 0);
+}
 
 /** A scenario that sets `start.burst_credits` asks for the capacity in that state. */
 function writtenCredits({ values }: Run): Changes {
