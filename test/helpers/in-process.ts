@@ -1,8 +1,9 @@
 /** Runs `pgherd` with the real model, in this process and without threads. */
 import { join } from 'node:path';
 import { runProgram } from '../../src/cli/program.ts';
+import type { Model } from '../../src/workers/model.ts';
 import { model } from '../../src/workers/simulator-model.ts';
-import { perform, type TaskOutcome } from '../../src/workers/tasks.ts';
+import { type Executor, perform, type TaskOutcome } from '../../src/workers/tasks.ts';
 import { ROOT } from './source.ts';
 
 export const BUNDLED = join(ROOT, 'scenarios');
@@ -17,21 +18,27 @@ export async function pgherdInProcess(words: readonly string[], scenarios = BUND
     env: {},
     version: '0',
     model,
-    async execute({ source, set, tasks }) {
-      const shared = await model.load(source, set);
-      const outcomes: TaskOutcome[] = [];
-      for (const task of tasks) {
-        // A search's candidate has a scenario of its own.
-        const loaded = task.text ? await model.load({ ...source, text: task.text }, []) : shared;
-        if (!loaded.ok) throw new Error(`${source.file} is invalid`);
-        const run = loaded.scenario.runs[task.run]!;
-        simulated.push(`${loaded.scenario.name} ${run.variant}`);
-        outcomes.push(await perform(run, task, null, () => {}));
-      }
-      return outcomes;
-    },
+    execute: executorInProcess(model, simulated),
     interrupted: new AbortController().signal,
     scenarios,
   });
   return { status, ...written, simulated };
+}
+
+/** Runs tasks in this thread, and adds each to `simulated`. */
+export function executorInProcess(own: Model, simulated: string[] = []): Executor {
+  return async ({ source, set, tasks }) => {
+    const outcomes: TaskOutcome[] = [];
+    for (const task of tasks) {
+      // A search's candidate has a scenario of its own.
+      const loaded = await (task.text
+        ? own.load({ ...source, text: task.text }, [])
+        : own.load(source, set));
+      if (!loaded.ok) throw new Error(`${source.file} is invalid`);
+      const run = loaded.scenario.runs[task.run]!;
+      simulated.push(`${loaded.scenario.name} ${run.variant}`);
+      outcomes.push(await perform(run, task, null, () => {}));
+    }
+    return outcomes;
+  };
 }

@@ -14,6 +14,7 @@ import { formatProblem } from '../../src/scenario/problem.ts';
 import { usualSources } from '../../src/sql/planner/plans.ts';
 import type { Model } from '../../src/workers/model.ts';
 import { modelWith } from '../../src/workers/simulator-model.ts';
+import { executorInProcess } from '../helpers/in-process.ts';
 
 export function fixture(name: string): string {
   return readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');
@@ -26,7 +27,7 @@ export function importTexts(
 ): Promise<Imported> {
   return importScenario({
     files: Object.entries(files).map(([name, text]) => ({ name, text })),
-    url: null,
+    urls: [],
     name: 'test',
     schemaFile: 'test.schema.sql',
     top: 50,
@@ -62,7 +63,7 @@ export class Workspace {
     return readFileSync(this.path(name), 'utf8');
   }
 
-  /** Runs a command that simulates nothing in threads, such as `import` or `check`. */
+  /** Runs a command, with its simulations in this thread. */
   async pgherd(...words: string[]) {
     const written = { stdout: '', stderr: '' };
     const status = await runProgram(words, {
@@ -71,9 +72,7 @@ export class Workspace {
       env: { NO_COLOR: '1', TERM: undefined },
       version: '0',
       model: this.model,
-      execute: () => {
-        throw new Error('this command needs threads');
-      },
+      execute: executorInProcess(this.model),
       interrupted: new AbortController().signal,
       scenarios: this.folder,
     });

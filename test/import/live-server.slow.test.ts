@@ -157,13 +157,23 @@ describe.each([LIBRARY, HELPDESK])('the application $database', (application) =>
       '-o',
       work.path(file),
     );
-    expect(result).toMatchObject({ status: 0, stderr: '' });
+    expect(result.status).toBe(0);
     report = result.stdout;
   }, TIMEOUT);
 
   test('is imported whole by a role that is no superuser', () => {
     expect(report).not.toContain('Warnings');
-    expect(Number(/([\d.]+)% of the calls/.exec(report)![1])).toBeGreaterThan(99);
+    const { totals, statements } = parse(work.read(file)).measured;
+    const buffers = Object.values(statements).reduce(
+      (sum, each) => sum + Number.parseFloat(each.calls) * (each.buffers_hit + each.buffers_read),
+      0,
+    );
+    expect(report).not.toContain('cannot simulate');
+    expect(buffers).toBeLessThanOrEqual(1.001 * totals.buffers);
+    expect(Object.keys(statements)).toHaveLength(
+      scripts.flatMap(([, script]) => [...new Set(script.match(/(?:SELECT|INSERT|UPDATE) .*/g))])
+        .length,
+    );
     const { run } = parse(work.read(file)).workload.clients.app;
     const total = scripts.reduce((sum, [weight]) => sum + weight, 0);
     const shares = scripts.map(([weight]) => (100 * weight) / total).sort((a, b) => b - a);
@@ -225,6 +235,7 @@ describe('the imported library', { timeout: TIMEOUT }, () => {
       work.write('dump.sql', server.run('pg_dump', ['--create', server.url('library')])),
       work.write('top.csv', exported(`SELECT * FROM pg_stat_statements`)),
       work.write('settings.csv', exported('SELECT * FROM pg_settings')),
+      '--no-fit',
     );
     expect(status).toBe(0);
     expect(stdout).not.toMatch(/secret|private/i);
@@ -253,6 +264,30 @@ describe('a server that shows only a part', { timeout: TIMEOUT }, () => {
       expect(stderr).toContain('CREATE EXTENSION pg_stat_statements');
       expect(stderr).toContain('placeholders');
       expect(parse(stdout).servers.east).toMatchObject({ standby_of: 'pg1' });
+    } finally {
+      standby.stop();
+    }
+  });
+
+  test("with a standby's URL too gives that standby its reads", async () => {
+    const standby = await server.startStandby('west');
+    try {
+      const read = 'SELECT count(*) FROM members WHERE id = 7;';
+      standby.sql('library', `SELECT pg_stat_statements_reset(); ${read.repeat(120)}`);
+      const urls = [standby, server].map((each) => each.url('library', MONITOR));
+      const { stdout } = await work.pgherd('import', ...urls, '--no-fit');
+      const { workload, measured } = parse(stdout);
+      expect(workload.clients.west_readers).toMatchObject({ connect: 'west' });
+      expect(measured.statements.west_select_members).toMatchObject({ server: 'west', rows: 1 });
+      const twice = await work.pgherd(
+        'import',
+        urls[1]!,
+        server.url('library', 'guest:secret-word'),
+      );
+      expect([twice.status, twice.stderr]).toEqual([
+        2,
+        expect.stringContaining('a second primary'),
+      ]);
     } finally {
       standby.stop();
     }

@@ -13,8 +13,11 @@ const WRITE = 'UPDATE accounts SET balance = $1 WHERE id = $2';
 async function imported(counters: string | object[], periodSeconds: number | null = 10) {
   const text = typeof counters === 'string' ? counters : JSON.stringify(counters);
   const result = await importTexts({ 's.sql': SCHEMA, 'top.csv': text }, { periodSeconds });
-  const { transactions, clients } = parse(result.scenario).workload;
-  return { ...result, scripts: Object.values<string>(transactions), app: clients.app };
+  const { workload, measured } = parse(result.scenario);
+  const scripts = Object.values<string>(workload.transactions).map((each) =>
+    each.replace(/^-- name: .*\n/gm, ''),
+  );
+  return { ...result, scripts, measured, app: workload.clients.app };
 }
 
 describe('the text of a statement', () => {
@@ -45,7 +48,10 @@ describe('the text of a statement', () => {
     const queries = ["ALTER ROLE a PASSWORD 'secret'", "SET app.user = 'secret'", "SELECT 'secret"];
     const result = await imported([READ, ...queries].map((query) => ({ query, calls: 50 })));
     expect(JSON.stringify(result)).not.toContain('secret');
-    expect(result.coverage).toBe('The imported statements cover 25% of the calls.');
+    expect(result.measured).toMatchObject({
+      totals: { calls: '20/s' },
+      statements: { select_accounts: { calls: '5/s' } },
+    });
   });
 });
 
@@ -68,8 +74,11 @@ describe('an export of pg_stat_statements', () => {
       `dbid,query,calls\n5,${READ},3000\n5,${WRITE},1000\n6,DELETE FROM other,70\n`,
     ],
   ])('from %s gives rates and weights', async (_, text) => {
-    const { app, coverage } = await imported(text);
-    expect(coverage).toContain('100% of the calls');
+    const { app, measured } = await imported(text);
+    expect(measured.statements).toMatchObject({
+      select_accounts: { calls: '300/s' },
+      update_accounts: { calls: '100/s' },
+    });
     expect(app).toMatchObject({ rate: '400/s', run: { select_accounts: 75, update_accounts: 25 } });
   });
 
@@ -82,14 +91,17 @@ describe('an export of pg_stat_statements', () => {
     await expect(imported(text)).rejects.toThrow(message);
   });
 
-  test('reports the share of execution time that is covered', async () => {
-    const { coverage, notes } = await imported([
+  test("keeps the server's totals, without one-off jobs and its own queries", async () => {
+    const { measured, notes } = await imported([
       { query: READ, calls: 500, total_exec_time: 60 },
       { query: 'SELECT * FROM pg_stat_activity', calls: 499, total_exec_time: 30 },
       { query: 'DELETE FROM moves', calls: 1, total_exec_time: 10 },
       { query: 'SELECT /* pgherd import */ 1', calls: 9, total_exec_time: 900 },
     ]);
-    expect(coverage).toContain('60% of the execution time and 50% of the calls');
+    expect(measured.totals).toEqual({ calls: '99.9/s', execution_time: '9ms' });
+    expect(measured.statements).toEqual({
+      select_accounts: { calls: '50/s', execution_time: '120us' },
+    });
     expect(notes.map(({ text }) => text)).toContain(
       '1 statement (10% of the load) that ran only once',
     );

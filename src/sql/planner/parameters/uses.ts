@@ -372,6 +372,9 @@ class UseFinder {
     const { funcname, args = [], ...rest } = call;
     const name = namesOf(funcname).at(-1) ?? '';
     const isSearch = /^(\w+_)?(plainto|phraseto|to)_ts(query|vector)$/.test(name);
+    // The values of a document that is searched for stand for the document.
+    const isSought = (place: number) =>
+      name === 'jsonb_build_object' && context.role === 'match' && place % 2 === 1;
     args.forEach((argument, place) => {
       const word = isSearch && args.length === 2 ? ["'english'"][place] : WORDS[name]?.[place];
       const isNumeric =
@@ -385,7 +388,7 @@ class UseFinder {
       else if (name === 'unnest') this.visit(argument, scope, { ...context, isArray: true });
       else if (name === 'concat') this.visit(argument, scope, textIn(context));
       else if (name === 'like_escape') this.visit(argument, scope, context);
-      else if (args.length === 1 || isSearch || name === 'string_to_array') {
+      else if (args.length === 1 || isSearch || name === 'string_to_array' || isSought(place)) {
         this.visit(argument, scope, { role: context.role, met: context.met, isIndirect: true });
       } else this.visit(argument, scope, FREE);
     });
