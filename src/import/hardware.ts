@@ -1,8 +1,7 @@
 /** Applies what the user says about the server's machine, which Postgres does not report. */
 import { findInstance, instanceNames } from '../hardware/presets/instances.ts';
-import { significant } from '../kernel/format.ts';
 import { nearest } from '../scenario/suggest.ts';
-import { writeSize } from '../scenario/units.ts';
+import { writeShare, writeSize } from '../scenario/units.ts';
 import type { Draft, DraftMap } from './draft.ts';
 import { ImportError } from './reader.ts';
 
@@ -45,6 +44,6 @@ export function measuredHardware({ instance, cores, cpu }: GivenHardware): Draft
   return {
     ...(instance !== undefined && { instance }),
     ...(cores !== undefined && { cores }),
-    ...(cpu !== undefined && { cpu_utilization: `${significant(100 * cpu, 4)}%` }),
+    ...(cpu !== undefined && { cpu_utilization: writeShare(cpu) }),
   };
 }

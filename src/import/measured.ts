@@ -1,6 +1,6 @@
 /** Writes the counters of pg_stat_statements as the scenario's `measured` section. */
 import { significant } from '../kernel/format.ts';
-import { writeRoughDuration } from '../scenario/units.ts';
+import { writeRoughDuration, writeShare } from '../scenario/units.ts';
 import { rateText } from '../studies/load.ts';
 import type { DraftMap } from './draft.ts';
 import type { StatementCounters } from './workload.ts';
@@ -45,7 +45,7 @@ export function measuredValues(servers: readonly ServerCounters[]): DraftMap {
     [...own.named].map(([name, counters]) => [name, statementValues(counters, own)]),
   );
   return {
-    ...(others >= LEAST_SHARE && { other_databases: `${significant(100 * others, 3)}%` }),
+    ...(others >= LEAST_SHARE && { other_databases: writeShare(others) }),
     totals,
     statements: Object.fromEntries(statements),
   };

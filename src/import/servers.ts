@@ -19,7 +19,7 @@ export function completeServers(
   draft: Draft,
   settings: ReadonlyMap<string, SettingValue>,
   busyCores: number,
-  given: GivenHardware,
+  given: GivenHardware = {},
 ): void {
   if (draft.keys(['servers']).length === 0) draft.set(['servers', PRIMARY], {});
   addSynchronousStandbys(draft, String(settings.get('synchronous_standby_names') ?? ''));

@@ -192,6 +192,11 @@ export function writeDuration(time: Nanoseconds): string {
   return Math.round((time / unit) * unit) === time ? `${time / unit}${name}` : `${time}ns`;
 }
 
+/** Writes a fraction as a percentage with four significant digits. */
+export function writeShare(fraction: number): string {
+  return `${significant(100 * fraction, 4)}%`;
+}
+
 /** Writes a measured time, given in seconds, with four significant digits: `12.5us`, `1.204ms`. */
 export function writeRoughDuration(seconds: number): string {
   const [scale, unit] = seconds < 1e-3 ? [1e6, 'us'] : seconds < 1 ? [1e3, 'ms'] : [1, 's'];

@@ -43,8 +43,8 @@ async function busyCores(name, set = []) {
 const error = (found, expected) => Math.abs(found / expected - 1);
 
 describe('20 calls a second of 10 ms and 60 buffers', { timeout: 300_000 }, () => {
-  let report;
-  let today;
+  let report: Awaited<ReturnType<typeof imported>>;
+  let today: number;
 
   beforeAll(async () => {
     report = await imported('plain', [lookup, total(10)]);

@@ -3,7 +3,7 @@ import { significant } from '../../kernel/format.ts';
 import type { Measurements } from '../../scenario/measured-model.ts';
 import type { Machine } from '../../scenario/model.ts';
 import { instanceSpeed } from '../../scenario/resolve/measured.ts';
-import { writeRoughDuration } from '../../scenario/units.ts';
+import { writeRoughDuration, writeShare } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Changes, Simulator } from '../simulator.ts';
 import { copyOf, entriesAt } from '../size/values.ts';
@@ -102,7 +102,7 @@ function valuesOf(fitted: Fitted, machine: Machine, { run, measured }: Trials): 
     ];
     const values = {
       ...(selectivity && { selectivity_factor: selectivity }),
-      ...(share && { active_share: `${significant(100 * share, 3)}%` }),
+      ...(share && { active_share: writeShare(share) }),
       ...(own?.planning && { planning_time: writeRoughDuration(own.planning / speed) }),
       ...(own && { startup_time: writeRoughDuration(own.startup / speed) }),
       ...(own?.rowFactorLimit && {
@@ -134,6 +134,6 @@ function recordOf({ totals, busyCores, overlap }: Verification): Changes {
     ...(buffers && { buffers: significant(buffers.model, 4) }),
     ...(walBytes && { wal_bytes: significant(walBytes.model, 4) }),
     busy_cores: significant(busyCores, 4),
-    ...(overlap !== null && { overlap: `${significant(100 * overlap, 4)}%` }),
+    ...(overlap !== null && { overlap: writeShare(overlap) }),
   };
 }

@@ -63,7 +63,7 @@ export function hasParameters({ statements }: Trials, key: string): boolean {
   return statements.some((each) => each.key === key && /\$\d/.test(each.sql));
 }
 
-/** The model's work divided by the server's. A write must change as many rows, whatever it reads. */
+/** The model's work divided by the server's. A write is judged by the rows that it changes. */
 function workRatio({ buffers, rows, walBytes }: MeasuredStatement, model: Sample): number {
   const writes = model.walBytes > 0 && (walBytes ?? 1) > 0 && model.rows > 0;
   const byRows = rows && model.rows >= 0 ? model.rows / rows : 1;
