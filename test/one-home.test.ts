@@ -71,8 +71,9 @@ test('every metric that is read is in the catalog', () => {
 test('durations, sizes and percentages are formatted in kernel/format.ts', () => {
   const withUnit = /\.to(?:Fixed|Precision)\(\w*\)\)?\} (?:[mµu]?s|min|h|[kMGT]?B|%)(?!\w)/g;
   const percentage = /\$\{[^{}]*(?:\b100 \*|\* 100\b)[^{}]*\} ?%/g;
-  // These write a protocol, a style sheet or a command line.
+  // These write a protocol, a style sheet, a scenario or a command line.
   const syntax = [
+    'scenario/units',
     'routing/haproxy-agent',
     'report/html/figures',
     'player/page/transport',

@@ -51,13 +51,19 @@ describe('20 calls a second of 10 ms and 60 buffers', { timeout: 300_000 }, () =
     today = await busyCores('plain.yaml');
   }, 300_000);
 
-  test('keep a fifth of a core busy and read those buffers', async () => {
+  test('take that time on the CPU and read those buffers', async () => {
     expect(report.stdout).toContain('Good match');
     expect(report.stderr).toContain('Fitting');
-    expect(error(today, 0.2)).toBeLessThan(0.15);
-    const metrics = await work.metrics('plain.yaml', ['duration=5s']);
-    const means = Object.entries(metrics).filter(([name]) => name.endsWith('buffers_hit.mean'));
-    expect(error(Math.max(...means.map(([, value]) => value!)), 60)).toBeLessThan(0.15);
+    const metrics = await work.metrics('plain.yaml', ['duration=40s']);
+    const largest = (suffix) =>
+      Math.max(
+        ...Object.entries(metrics).flatMap(([name, value]) =>
+          name.endsWith(suffix) ? value! : [],
+        ),
+      );
+    expect(error(largest('execution_time.mean'), 0.01)).toBeLessThan(0.15);
+    expect(error(largest('buffers_hit.mean'), 60)).toBeLessThan(0.15);
+    expect(today).toBeGreaterThan(0.85 * 0.2); // messages and planning come on top
   });
 
   test('take twice as long on a CPU of half the speed', async () => {
@@ -68,9 +74,9 @@ describe('20 calls a second of 10 ms and 60 buffers', { timeout: 300_000 }, () =
 
   test('do not pass their factor on to a plan that reads far more', async () => {
     const drop = 'workload.migrations=DROP INDEX by_meter';
-    const unfitted = ['workload.statements=null', drop];
+    const unfitted = ['workload.statements=null', drop, 'duration=8s'];
     const scan = await busyCores('plain.yaml', unfitted);
-    const fitted = await busyCores('plain.yaml', [drop]);
+    const fitted = await busyCores('plain.yaml', [drop, 'duration=8s']);
     expect(fitted).toBeGreaterThan(scan);
     expect(fitted).toBeLessThan(scan + 3 * today);
   });

@@ -120,8 +120,8 @@ function cpuPartsOf({ key, own, call, blocks }: Timed, typical: Typical) {
 
 /**
  * Makes the CPU utilization the measured one; null if there is none. What pg_stat_statements does
- * not see becomes overhead. If that would be implausibly much, doubtful time was CPU time after all.
- * If it would be too little, the measured times hide waits and are scaled down.
+ * not see becomes overhead. If that would be implausibly much, doubtful time was CPU time after
+ * all. If it would be too little, the measured times hide waits and are scaled down.
  */
 function balanced(
   { measured }: Trials,
