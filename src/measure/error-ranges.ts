@@ -34,8 +34,11 @@ export interface ErrorRange {
   readonly matchFactor?: number;
 }
 
-/** The error factor of a scenario that matches exactly, at a load other than the measured one. */
-export const EXTRAPOLATION_FACTOR = 1.25;
+/**
+ * The error factor of a scenario that matches exactly, at a load other than the measured one. It is
+ * rounded up from the one blind capacity in reports/fidelity.md, which was 1.44 times too low.
+ */
+export const EXTRAPOLATION_FACTOR = 1.5;
 
 export const CLOUD_ERROR: ErrorRange = { basis: 'cloud', median: 0.15, low: 0.57, high: 1.56 };
 
