@@ -4,7 +4,7 @@ import { measurementsOf } from '../scenario/resolve/measured.ts';
 import { measured as measuredSchema } from '../scenario/schema/measured.ts';
 import { loadParser, scanSql } from '../sql/parse/parser.ts';
 import type { ScriptStatement } from '../studies/fit/trials.ts';
-import { Draft } from './draft.ts';
+import { Draft, scenarioName } from './draft.ts';
 import type { Sampling } from './live/activity.ts';
 import { readLoads } from './live/loads.ts';
 import { measuredValues, type ServerCounters } from './measured.ts';
@@ -48,9 +48,15 @@ export async function readFresh(request: FreshRequest): Promise<Fresh> {
   if (!primary) throw new ImportError('the server', draft.notes.all[0]!.text);
   const recorded = [...(request.recorded?.statements.values() ?? [])];
   const standbys = [...new Set(recorded.flatMap(({ server }) => server ?? []))];
-  const servers = [primary, ...loads.standbys.map(({ activity }) => activity)].map((own, i) =>
-    countersOf(own, i === 0 ? null : (standbys[i - 1] ?? `standby${i}`), request),
-  );
+  const names = loads.standbys.map(({ applicationName }) => scenarioName(applicationName ?? ''));
+  const others = standbys.filter((name) => !names.includes(name));
+  const servers = [
+    ofScenarioDatabase(primary, request),
+    ...loads.standbys.map(({ activity }, i) => {
+      const name = standbys.includes(names[i]!) ? names[i]! : others.shift();
+      return countersOf(activity, name ?? `standby${i + 1}`, request);
+    }),
+  ];
   if (servers[0]!.named.size === 0) {
     const fix = 'check the database, and that the application ran meanwhile';
     throw new ImportError(primary.source, `has none of the scenario's statements; ${fix}`);
@@ -68,6 +74,18 @@ export async function readFresh(request: FreshRequest): Promise<Fresh> {
   return { measurements, notes: draft.notes.all };
 }
 
+/** An export is read as that of its busiest database, which need not be the scenario's. */
+function ofScenarioDatabase(activity: Activity, request: FreshRequest): ServerCounters {
+  const own = countersOf(activity, null, request);
+  if (own.named.size > 0 || request.urls.length > 0) return own;
+  const { statements, otherDatabases } = activity;
+  return countersOf(
+    { ...activity, statements: otherDatabases, otherDatabases: statements },
+    null,
+    request,
+  );
+}
+
 function countersOf(
   activity: Activity,
   server: string | null,
@@ -77,15 +95,23 @@ function countersOf(
   const schema = outlineOf([]);
   const selection = selectStatements(activity, schema, Number.POSITIVE_INFINITY, new Draft().notes);
   const keys = new Map<string, string>();
+  const bare = new Map<string, string | null>();
   for (const { key, sql } of statements.toReversed()) {
     const prepared = prepareStatement(sql.replace(/(?<!:):[a-z_]\w*/gi, '$$1'), null, schema);
     const isHere = (recorded?.statements.get(key)?.server ?? null) === server;
-    if (prepared.kind === 'work' && isHere) keys.set(shapeOf(prepared.sql), key);
+    if (prepared.kind !== 'work' || !isHere) continue;
+    const shape = shapeOf(prepared.sql);
+    const isAmbiguous = bare.has(unqualified(shape)) && !keys.has(shape);
+    if (isAmbiguous || bare.get(unqualified(shape)) !== null)
+      bare.set(unqualified(shape), isAmbiguous ? null : key);
+    keys.set(shape, key);
   }
   const named = new Map<string, StatementCounters>();
   for (const statement of selection.statements) {
-    const key = keys.get(shapeOf(statement.sql));
-    if (key === undefined) continue;
+    // The import adds a table's schema where the application relies on its search_path.
+    const shape = shapeOf(statement.sql);
+    const key = keys.get(shape) ?? bare.get(unqualified(shape));
+    if (!key) continue;
     named.set(key, named.has(key) ? combine(named.get(key)!, statement) : statement);
   }
   const calls = [...named.values()].reduce((sum, each) => sum + each.calls, 0);
@@ -102,11 +128,15 @@ function countersOf(
   };
 }
 
-/** A statement's tokens without its values, its qualifiers and the case of its words. */
+/** A statement's tokens without its values and the case of its words. */
 function shapeOf(sql: string): string {
   const scanned = scanSql(sql);
   const words = (scanned.ok ? scanned.value : []).map(({ text }) =>
     /^(?:\$?\d|true$|false$|null$)/i.test(text) ? '?' : text.toLowerCase().replaceAll('"', ''),
   );
-  return words.filter((word, i) => word !== '.' && words[i + 1] !== '.').join(' ');
+  return words.join(' ');
+}
+
+function unqualified(shape: string): string {
+  return shape.replace(/\S+ \. /g, '');
 }

@@ -24,6 +24,15 @@ export function checkHardware({ instance, cores, cpu }: GivenHardware): void {
     throw new ImportError('--cpu', 'is a share of the cores; add --cores or --instance');
 }
 
+/** A real utilization at a guessed rate would give a wrong cost per transaction. */
+export function checkPeriod(cpu: number | undefined, periodSeconds: number | null): void {
+  if (cpu !== undefined && periodSeconds === null)
+    throw new ImportError(
+      '--cpu',
+      'needs the real load; add --period, the time that the counters cover',
+    );
+}
+
 /** Replaces the guessed hardware of the servers, as far as it is given. */
 export function applyHardware(draft: Draft, { instance, cores, memory }: GivenHardware): void {
   const given = {

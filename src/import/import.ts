@@ -5,7 +5,7 @@ import { type Problem, problemText } from '../scenario/problem.ts';
 import { loadParser } from '../sql/parse/parser.ts';
 import { Draft } from './draft.ts';
 import { warnOfCitus } from './extensions.ts';
-import { checkHardware, type GivenHardware } from './hardware.ts';
+import { checkHardware, checkPeriod, type GivenHardware } from './hardware.ts';
 import type { Sampling } from './live/activity.ts';
 import { ConnectionError } from './live/connection.ts';
 import { readServers } from './live/server.ts';
@@ -71,6 +71,7 @@ export async function importScenario(request: ImportRequest): Promise<Imported> 
   const draft = await readSources(request);
   await loadParser();
   const { activity } = draft.workload;
+  if (activity !== null) checkPeriod(hardware.cpu, activity.seconds);
   const schema = outlineOf(draft.workload.schema);
   const selection = activity && selectStatements(activity, schema, request.top, draft.notes);
   if (selection?.all.length === 0) {

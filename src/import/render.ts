@@ -56,9 +56,23 @@ export function withValues(text: string, values: Readonly<Record<string, unknown
       const records = node.items.flatMap((pair) => (isMap(pair.value) ? pair.value : []));
       for (const map of records.length > 0 ? records : [node]) map.flow = true;
     }
+    keepAnnotations(document.getIn(path.split('.'), true), node);
     document.setIn(path.split('.'), node);
   }
   return document.toString(FORMAT);
+}
+
+/** Copies anchors and comments to the nodes that replace those with the same keys. */
+function keepAnnotations(old: unknown, node: unknown): void {
+  if (!isNode(old) || !isNode(node)) return;
+  const { comment = null, commentBefore = null } = old;
+  Object.assign(node, { comment, commentBefore }, 'anchor' in old && { anchor: old.anchor });
+  if (!isMap(old) || !isMap(node)) return;
+  for (const pair of node.items) {
+    const before = old.items.find(({ key }) => String(key) === String(pair.key));
+    keepAnnotations(before?.key, pair.key);
+    keepAnnotations(before?.value, pair.value);
+  }
 }
 
 /** Attaches comments and chooses flow style. Returns whether the map has a comment inside. */

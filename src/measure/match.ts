@@ -66,6 +66,9 @@ interface Finding {
   readonly reason: string;
 }
 
+/** Times are fitted, so they agree whether or not the model does the server's work. */
+const NO_BUFFERS: Finding = { verdict: 'fair', reason: 'the source has no counts of buffers' };
+
 export function matchOf(totals: ComparedTotals, overlap: number | null, otherDatabases = 0): Match {
   const findings = [...ofOtherDatabases(otherDatabases), ...ofTotals(totals), ...ofTimes(overlap)]
     .filter(({ verdict }) => verdict !== 'good')
@@ -91,7 +94,7 @@ export function ratioOf({ server, model }: Compared): number {
 function ofTotals(totals: ComparedTotals): Finding[] {
   return Object.entries(LIMITS).flatMap(([key, { name, good, fair }]): Finding[] => {
     const compared = totals[key as keyof typeof LIMITS];
-    if (compared === null) return [];
+    if (compared === null) return key === 'buffers' ? [NO_BUFFERS] : [];
     const { server, model } = compared;
     if (key === 'walBytes' && Math.max(server, model) < IDLE_WAL_RATE) return [];
     const ratio = ratioOf(compared);

@@ -1,6 +1,7 @@
 /** Imports exported counters whose consequences follow by arithmetic, and runs the result. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { withValues } from '../../src/import/render.ts';
 import { Workspace } from './harness.ts';
 
 const work = new Workspace();
@@ -132,11 +133,45 @@ test("other databases count in the server's totals", async () => {
   expect(await verified('shared.yaml')).toMatchObject({ status: 1, otherDatabases: 0.8 });
 }, 300_000);
 
+test('fresh counters find statements by their schema, also in a quieter database', async () => {
+  const read = (table) => `SELECT n FROM ${table} WHERE id = $1`;
+  const scenario = {
+    duration: '2s',
+    servers: { pg1: {} },
+    workload: {
+      schema: ['a', 'b']
+        .map((s) => `CREATE SCHEMA ${s}; CREATE TABLE ${s}.t (id int PRIMARY KEY, n int);`)
+        .join(''),
+      statistics: { 'a.t': { rows: 5000 }, 'b.t': { rows: 5000 } },
+      transactions: { a: read('a.t'), b: read('b.t') },
+      clients: { app: { rate: '30/s', run: { a: 1, b: 2 } } },
+    },
+  };
+  work.write('schemas.yaml', JSON.stringify(scenario));
+  const busier = counters('SELECT 1 FROM elsewhere', 99, 0.001, 1, { dbid: 2 });
+  const fresh = exported('schemas', [
+    counters(read('a.t'), 10, 0.02, 3),
+    counters(read('b.t'), 20, 0.02, 3),
+    busier,
+  ]);
+  const { statements } = await verified('schemas.yaml', fresh, '--period', `${PERIOD}s`);
+  const rates = Object.fromEntries(statements.map(({ name, rate }) => [name, rate]));
+  expect(rates).toEqual({ [read('a.t')]: 10, [read('b.t')]: 20 });
+}, 300_000);
+
+test('fitted values keep the anchors and comments of those that they replace', () => {
+  const text = 'a:\n  b: &x\n    # why\n    c: {d: 1}\ne: *x\n';
+  const written = withValues(text, { 'a.b': { c: { d: 2 } } });
+  expect(written).toContain('# why');
+  expect(parse(written).e).toEqual({ c: { d: 2 } });
+});
+
 test.each([
+  [[exported('undated', [lookup]), '--cpu', '30%', '--cores', '2'], 'add --period'],
   [['--cpu', '30%'], '--cores or --instance'],
   [['--cpu', '0.3', '--cores', '2'], 'such as 35%'],
   [['--instance', 'r7g.xlrge'], 'did you mean r7g.xlarge'],
-])('import %s is refused', async (words, message) => {
+])('bad option %# is refused', async (words, message) => {
   const { status, stderr } = await work.pgherd('import', schema, ...words);
   expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);
 });

@@ -17,8 +17,14 @@ const measured = (ratio, more = {}) => ({
   instance: 'm7g.large',
   cores: 2,
   cpu_utilization: '20%',
-  totals: { execution_time: '100ms' },
-  model: { execution_time: `${100 * ratio}ms`, busy_cores: 0.4 * ratio, overlap: '95%' },
+  period_seconds: 60,
+  totals: { execution_time: '100ms', buffers: 1000 },
+  model: {
+    execution_time: `${100 * ratio}ms`,
+    buffers: 1000,
+    busy_cores: 0.4 * ratio,
+    overlap: '95%',
+  },
   ...more,
 });
 

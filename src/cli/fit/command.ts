@@ -13,6 +13,7 @@ import type { Verification } from '../../studies/fit/verify.ts';
 import type { Simulator } from '../../studies/simulator.ts';
 import { refuse } from '../commands/run.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
+import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
 import { withSearch } from '../search.ts';
 import { styleFor } from '../terminal.ts';
@@ -28,6 +29,12 @@ export async function fitCommand(file: string, io: Io): Promise<ExitStatus> {
   return withSearch(file, options, io, async ({ source, requests, simulator }) => {
     try {
       const { text, verification } = await fitText(source.text, requests[0]!.run, simulator, io);
+      const now = findScenario(file, io.scenarios);
+      if (!now.ok || now.source.text !== source.text)
+        return refuse(
+          [`pgherd: ${file}: changed during the fit and was not written; fit it again`],
+          io,
+        );
       const failure = writeWhole(file, text);
       if (failure !== null) return refuse([`pgherd: ${failure}`], io);
       io.stdout.write(`${verificationText(verification, styleFor(io.stdout, io.env))}\n`);
@@ -57,7 +64,13 @@ export async function fitText(
     simulator,
     onStep,
   );
-  return { text: withValues(text, changes), verification };
+  try {
+    return { text: withValues(text, changes), verification };
+  } catch {
+    // The YAML library can neither write through an alias nor drop an anchor that is in use.
+    const why = 'cannot take the fitted values, because of a YAML alias; write its content out';
+    throw new CannotCompare([run.locate({ path: ['workload'], why, atKey: true })]);
+  }
 }
 
 /** Costs that are fitted on other hardware than the server's would be wrong on both. */

@@ -1,5 +1,6 @@
 /** `pgherd verify FILE [SOURCE...]`. */
 import { readFresh } from '../../import/fresh.ts';
+import { checkPeriod } from '../../import/hardware.ts';
 import { isServerUrl } from '../../import/live/connection.ts';
 import { ImportError } from '../../import/reader.ts';
 import { printable } from '../../import/secrets.ts';
@@ -66,6 +67,7 @@ async function measurementsFor(
       const why = "has no measured statements; give the server's URL too, or import it again";
       throw new CannotCompare([run.locate({ path: [], why })]);
     }
+    checkPeriod(cpu, recorded.periodSeconds);
     const own = cpu === undefined ? {} : { cpuUtilization: cpu, cores: recorded.cores ?? cores };
     return { ...recorded, ...own };
   }
@@ -79,6 +81,7 @@ async function measurementsFor(
     statements: scriptStatements(scenario),
     recorded,
   });
+  checkPeriod(cpu, measurements.periodSeconds);
   for (const { kind, source, text } of quiet ? [] : notes)
     if (kind === 'warning') warn(io, printable(`${source}: ${text}`));
   return { ...measurements, cpuUtilization: cpu ?? null, cores };

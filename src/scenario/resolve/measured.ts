@@ -20,6 +20,10 @@ export function resolveMeasured(context: Context): Measured | undefined {
     const why = 'needs the size of the server; add measured.cores or measured.instance';
     context.findings.problem(['measured', 'cpu_utilization'], why, { atKey: true });
   }
+  if (measurements.cpuUtilization !== null && measurements.periodSeconds === null) {
+    const why = 'needs the real load, but the rates are guesses; import again with --period';
+    context.findings.problem(['measured', 'cpu_utilization'], why, { atKey: true });
+  }
   const match = given.model ? recordedMatch(measurements, given.model) : null;
   return { ...measurements, instance, match };
 }
