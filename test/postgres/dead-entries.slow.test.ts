@@ -42,7 +42,10 @@ async function buffersAfter(...steps: Step[]): Promise<Record<keyof typeof SCANS
       transactions: { ...SCANS, ...OTHERS },
       clients: Object.fromEntries([
         ...steps.map((step, i) => client(step, `${i * 500}ms`, '1h')),
-        ...Object.keys(SCANS).map((scan) => client(scan, '2s', '100ms')),
+        // Claims delete further rows, so their order among the scans must not depend on CPU costs.
+        ...Object.keys(SCANS).map((scan) =>
+          client(scan, scan === 'claim' ? '2s' : '2.05s', '100ms'),
+        ),
       ]),
     },
   });
