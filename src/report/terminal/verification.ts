@@ -27,7 +27,8 @@ const LEAST_COVERAGE = 0.95;
 export function verificationText(verification: Verification, style: Style): string {
   const { verdict, reasons } = verification;
   const paint = { good: style.good, fair: style.doubtful, poor: style.bad }[verdict];
-  const lead = `${VERDICTS[verdict]}${reasons.length > 0 ? `, because ${reasons.join(', and ')}` : ''}.`;
+  const because = reasons.length > 0 ? `, because ${reasons.join(', and ')}` : '';
+  const lead = `${VERDICTS[verdict]}${because}.`;
   const paragraphs = [
     wrap(lead, style.width).map(paint),
     table(totalRows(verification), style),
