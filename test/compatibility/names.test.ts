@@ -7,7 +7,13 @@ import { surfaceOf } from './surface.ts';
 
 const current = await surfaceOf(ROOT);
 
-const RELEASES = ['surface', 'surface-ec4b1ea3', 'surface-c3607046', 'surface-d0f6d8b8'];
+const RELEASES = [
+  'surface',
+  'surface-ec4b1ea3',
+  'surface-c3607046',
+  'surface-d0f6d8b8',
+  'surface-3ffb60ad',
+];
 
 describe.each(RELEASES.map((name) => `v1/${name}.json`))('%s', (file) => {
   const released = JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'));

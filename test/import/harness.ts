@@ -11,6 +11,7 @@ import {
   importScenario,
 } from '../../src/import/import.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
+import type { PlanningServer } from '../../src/sql/planner/pglite.ts';
 import { usualSources } from '../../src/sql/planner/plans.ts';
 import type { Model } from '../../src/workers/model.ts';
 import { modelWith } from '../../src/workers/simulator-model.ts';
@@ -39,14 +40,20 @@ export function importTexts(
   });
 }
 
+function keptOpen(server: PlanningServer): PlanningServer {
+  return { ...server, close: async () => {} };
+}
+
 /** Create it at the top level of a test file; the directory is removed after the file's tests. */
 export class Workspace {
   readonly folder = mkdtempSync(join(tmpdir(), 'pgherd-import-'));
   private readonly model: Model;
 
-  constructor() {
+  /** With the shared `planner` of `planningServer`, no PGlite starts for each new plan. */
+  constructor(planner?: () => PlanningServer) {
     const plans = this.path('plans');
-    this.model = modelWith({ ...usualSources(), folders: [plans], keep: plans });
+    const start = planner ? async () => keptOpen(planner()) : usualSources().start;
+    this.model = modelWith({ folders: [plans], keep: plans, start });
     afterAll(() => rmSync(this.folder, { recursive: true, force: true }));
   }
 
@@ -64,11 +71,21 @@ export class Workspace {
   }
 
   /** Runs a command, with its simulations in this thread. */
-  async pgherd(...words: string[]) {
+  pgherd(...words: string[]) {
+    return this.pgherdWatched(words, () => {});
+  }
+
+  /** Like `pgherd`, and calls `onStderr` with each text that the command writes there. */
+  async pgherdWatched(words: string[], onStderr: (text: string) => void) {
     const written = { stdout: '', stderr: '' };
     const status = await runProgram(words, {
       stdout: { write: (text) => (written.stdout += text) },
-      stderr: { write: (text) => (written.stderr += text) },
+      stderr: {
+        write(text) {
+          written.stderr += text;
+          onStderr(text);
+        },
+      },
       env: { NO_COLOR: '1', TERM: undefined },
       version: '0',
       model: this.model,
