@@ -55,6 +55,7 @@ describe('20 calls a second of 10 ms and 60 buffers', { timeout: 300_000 }, () =
   test('take that time on the CPU and read those buffers', async () => {
     expect(report.stdout).toContain('Good match');
     expect(report.stderr).toContain('Fitting');
+    expect(report.stdout).toMatch(/explains little of the time of select_readings/);
     const metrics = await work.metrics('plain.yaml', ['duration=40s']);
     const largest = (suffix) =>
       Math.max(
@@ -111,6 +112,17 @@ describe('20 calls a second of 10 ms and 60 buffers', { timeout: 300_000 }, () =
     expect(error(await busyCores('later.yaml'), 0.24)).toBeLessThan(0.15);
   });
 });
+
+test('a read that prunes pages is still fitted to its buffers, not to its rows', async () => {
+  const sql = 'SELECT id FROM readings WHERE meter = $1 ORDER BY value LIMIT 5';
+  const calls = 20 * PERIOD;
+  const page = counters(sql, 20, 0.5, 40, { rows: 5 * calls, wal_bytes: 20 * calls });
+  const change = 'UPDATE readings SET value = $1 WHERE id = $2';
+  await imported('pruning', [page, counters(change, 300, 0.05, 6, { wal_bytes: 3e8 })]);
+  const { statements } = await verified('pruning.yaml');
+  const { buffers } = statements.find(({ name }) => name.startsWith('select'));
+  expect(error(buffers.model, 40)).toBeLessThan(0.15);
+}, 300_000);
 
 test('time spent waiting for locks or a disk is not CPU time, and the match says so', async () => {
   const blocked = counters('UPDATE readings SET value = $1 WHERE id = $2', 30, 25, 4, {

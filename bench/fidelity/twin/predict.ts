@@ -65,7 +65,7 @@ function knownFacts({ roundTripMs, flushMs }: Base): object {
 
 /**
  * Verifies the imported `scenario` and answers `questions`. The import may group statements into
- * other transactions than pgbench's scripts, so loads are converted by their ratio to today's.
+ * other transactions than pgbench's scripts, so loads and latencies are converted through today's.
  */
 export async function predict(
   application: Application,
@@ -88,18 +88,29 @@ export async function predict(
     ]);
     return json([command, scenario, '--base-only', '--jobs', '1', ...set, '--json', '-']);
   };
-  const run = async (changes: object, answer: (metrics: Reading) => number | null) => {
+  const run = async <T>(changes: object, answer: (metrics: Reading) => T) => {
     const result = await simulate('run', changes);
     return result && answer(read(result.runs[0].metrics));
+  };
+  let unchanged: Promise<Reading | null> | undefined;
+  const againstToday = async (changes: object, answer: (of: Reading, today: Reading) => number) => {
+    unchanged ??= run({}, (metrics) => metrics);
+    const today = await unchanged;
+    return today && run(changes, (metrics) => answer(metrics, today));
   };
   const { workload, servers } = parse(readFileSync(scenario, 'utf8'));
   const rate = Number.parseFloat(workload.clients.app.rate);
   const { zone } = servers.pg1;
   const cpu = (metrics: Reading) => metrics.value('servers.pg1.cpu.utilization');
-  const milliseconds = (name: string) => (metrics: Reading) => {
-    const seconds = metrics.value(name);
-    return seconds === null ? null : 1000 * seconds;
+  const weightOf = (scripts: Application['scripts']) => scripts.reduce((n, s) => n + s.weight, 0);
+  const writingShare =
+    weightOf(application.scripts.filter(({ writes }) => writes)) / weightOf(application.scripts);
+  /** The milliseconds that writing transactions take for each script that writes. */
+  const writeMs = (metrics: Reading) => {
+    const share = metrics.amount('latency.write.count') / metrics.amount('latency.count');
+    return (1000 * metrics.amount('latency.write.mean') * share * rate) / (writingShare * base.tps);
   };
+  const p99 = (metrics: Reading) => metrics.amount('latency.p99');
   const predictions: Record<Question, () => Promise<number | null>> = {
     doubleLoad: () => run({ [`${APP}.rate`]: `${2 * rate}/s` }, cpu),
     async capacity() {
@@ -114,15 +125,15 @@ export async function predict(
         return (reads * rate) / base.tps;
       }),
     standby: () =>
-      run(
+      againstToday(
         {
           'servers.standby': { zone, hardware: 'db', standby_of: 'pg1' },
           'postgresql.synchronous_standby_names': 'standby',
         },
-        milliseconds('latency.write.mean'),
+        (metrics, today) => base.writeMeanMs + writeMs(metrics) - writeMs(today),
       ),
     pool: () =>
-      run(
+      againstToday(
         {
           pgbouncer: {
             pool: { zone, server: 'pg1', pool_mode: 'transaction', default_pool_size: POOL_SIZE },
@@ -130,7 +141,7 @@ export async function predict(
           [`${APP}.connect`]: 'pgbouncer.pool',
           [`${APP}.protocol`]: pooledProtocol(application),
         },
-        milliseconds('latency.p99'),
+        (metrics, today) => (base.p99Ms * p99(metrics)) / p99(today),
       ),
   };
   const verified: Match | null = await json(['verify', scenario, '--json', '-']);

@@ -13,8 +13,9 @@ connections. The server is imported, pgherd and a spreadsheet answer six questio
 change is measured once, on a fresh copy of the data. Besides the import, pgherd is given the cores,
 the memory, today's CPU utilization, the protocol, the number of connections, and a lone client's
 round-trip and WAL flush times. The standby and PgBouncer share the clients' core and the server's
-disk. Behind PgBouncer, clients do not prepare statements. The answer with the smaller absolute
-error is closer.
+disk. Behind PgBouncer, clients do not prepare statements. An import may split a script into
+several transactions, so the two latencies are today's with the simulated change applied: the added
+time for writes, and the ratio for the p99. The answer with the smaller absolute error is closer.
 
 The spreadsheet's rules:
 

@@ -83,6 +83,9 @@ export const LINUX_SWITCHING: SwitchCosts = {
   mostRefill: CACHE_FILL,
 };
 
+/** The `idleWork` of that virtual machine, from Postgres's user time on one core and on two. */
+export const VIRTUAL_IDLE_WORK = 300 * MICROSECOND;
+
 /** The refill cost of a burst of `service` after `others` of other work on its core. */
 export function refillOf(costs: SwitchCosts, service: Nanoseconds, others: number): Nanoseconds {
   const refill = (service * costs.refill * others) / (others + costs.halfWork);

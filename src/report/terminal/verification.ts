@@ -23,6 +23,8 @@ const NAME_WIDTH = 26;
 /** Loads that differ by more than this ratio are pointed out. */
 const SAME_LOAD = 1.2;
 const LEAST_COVERAGE = 0.95;
+/** The share of the time from which a statement gets a note of its own. */
+const NOTABLE = 0.05;
 
 export function verificationText(verification: Verification, style: Style): string {
   const { verdict, reasons } = verification;
@@ -92,7 +94,16 @@ function notesOn(verification: Verification): string[] {
   const unended = statements.filter(({ isSimulated }) => !isSimulated).length;
   const isFast = totals.executionTime && totals.executionTime.model < totals.executionTime.server;
   const missing = 1 - coverage - otherDatabases;
+  const unexplained = statements
+    .filter(({ isUnexplained, rate, executionTime: time }) => {
+      return isUnexplained && rate * (time?.server ?? 0) > NOTABLE * totals.executionTime!.server;
+    })
+    .map(({ name }) => shorten(name.replace(/\s+/g, ' '), NAME_WIDTH));
   return [
+    unexplained.length > 0 &&
+      `The modelled work explains little of the time of ${unexplained.join(', ')}. The time is ` +
+        'charged, but the server may use another plan, on which an index or less memory would ' +
+        'act differently; compare `pgherd explain --plans` with its EXPLAIN.',
     missing > 1 - LEAST_COVERAGE &&
       `Statements that the scenario lacks have ${formatPercent(missing)} of the server's time.`,
     unended > 0 && `No call of ${counted(unended, 'statement')} ended in the model.`,

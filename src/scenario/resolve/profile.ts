@@ -1,5 +1,7 @@
 /** Resolves a hardware profile, inline or from a file, and merges it over the defaults. */
+
 import type { z } from 'zod';
+import { VIRTUAL_IDLE_WORK } from '../../hardware/cores/switch-costs.ts';
 import type { DiskOptions } from '../../hardware/presets/index.ts';
 import { formatPercent } from '../../kernel/format.ts';
 import { LARGEST_CHECK_ERROR } from '../../measure/error-ranges.ts';
@@ -38,6 +40,7 @@ export function resolveProfile(
   const read = (typeof written === 'string' ? fromFile(context, path, written) : written) ?? {};
   const given = besideFittedCosts(context, path, read);
   const { disk = {}, processor = {}, calibration } = given;
+  const areTimesWarm = context.file.workload.costs?.warm_caches === true;
   const speed = hasStatementCosts(given) ? 1 : familySpeed();
   const checkError = calibration?.check_error ?? 0;
   if (checkError > LARGEST_CHECK_ERROR) {
@@ -57,7 +60,7 @@ export function resolveProfile(
       loopbackDelay: given.loopback ?? null,
       agentFactor: given.agent_factor ?? 1,
       processor: {
-        scheduler: processor.scheduler ?? null,
+        scheduler: processor.scheduler ?? (areTimesWarm ? 'eevdf' : null),
         delayZero: processor.delay_zero ?? true,
         contextSwitch: processor.context_switch ?? null,
         cacheRefill: processor.cache_refill ?? null,
@@ -65,7 +68,7 @@ export function resolveProfile(
         coreWakeup: processor.core_wakeup ?? null,
         coreWakeupWork: processor.core_wakeup_work ?? null,
         crossing: processor.crossing ?? null,
-        idleWork: processor.idle_work ?? null,
+        idleWork: processor.idle_work ?? (areTimesWarm ? VIRTUAL_IDLE_WORK : null),
         interruptedEvery: processor.interrupted_every ?? null,
         interruption: processor.interruption ?? null,
       },

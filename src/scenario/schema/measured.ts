@@ -102,6 +102,11 @@ export const fittedCosts = section('costs', {
     "multiplies a statement's other CPU time: messages, parsing, planning, starting and " +
       'committing; default 1',
   ),
+  warm_caches: optional(
+    flag,
+    'the times are those with warm CPU caches, so hosts default to the `eevdf` scheduler and to ' +
+      'idle cores that lose their caches; a busier server then needs less CPU per call; default off',
+  ),
   with_profile: optional(
     flag,
     'the factors were fitted on top of the statement costs of a hardware profile, which are ' +

@@ -121,6 +121,7 @@ function valuesOf(fitted: Fitted, machine: Machine, { run, measured }: Trials): 
     'workload.costs': {
       row_factor: factor(times?.rowFactor ?? 1),
       overhead_factor: factor(times?.overheadFactor ?? 1),
+      warm_caches: true,
       ...(machine.profile.hasOwnCosts && { with_profile: true }),
     },
   };

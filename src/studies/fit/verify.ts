@@ -1,5 +1,7 @@
 /** Compares a scenario with a server's measurements, in total and statement by statement. */
+import { toSeconds } from '../../kernel/time.ts';
 import { type Compared, type Match, matchOf } from '../../measure/match.ts';
+import { DEFAULT_COSTS } from '../../postgres/costs.ts';
 import type { MeasuredStatement, Measurements } from '../../scenario/measured-model.ts';
 import { compared } from '../../scenario/resolve/measured.ts';
 import type { Changes } from '../simulator.ts';
@@ -24,6 +26,8 @@ export interface ComparedStatement {
   readonly rate: number;
   /** False if no call of it ended in the model; its figures there are then zero. */
   readonly isSimulated: boolean;
+  /** Whether its fitted time is far more than its modelled work explains, as with another plan. */
+  readonly isUnexplained: boolean;
   readonly executionTime: Compared | null;
   readonly buffers: Compared | null;
   readonly reads: Compared | null;
@@ -34,6 +38,9 @@ export interface ComparedStatement {
 /** A statement with fewer calls in the run, and more than this share of the time, is probed too. */
 const FEW_CALLS = 300;
 const LEAST_SHARE = 0.01;
+/** No server is this much slower than the reference host at the same work. */
+const UNEXPLAINED = 20;
+const STARTUP = toSeconds(DEFAULT_COSTS.statements.select.execute);
 
 /** The model's figures are weighted by the server's calls, so a different mix does not count. */
 export async function verify(
@@ -141,6 +148,7 @@ function comparedStatement(name: string, own: MeasuredStatement, call?: Call): C
     name,
     rate: own.rate,
     isSimulated: call !== undefined,
+    isUnexplained: call !== undefined && call.executionCpu > UNEXPLAINED * (STARTUP + call.rowCpu),
     executionTime: compared(own.executionTime, execution),
     buffers: compared(own.buffers, buffers),
     reads: compared(own.reads, reads),

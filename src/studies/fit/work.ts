@@ -19,6 +19,7 @@ const MOST_ROUNDS = 4;
 const BUFFER_SLACK = 3;
 /** Another round is not worth a statement whose error is below this share of the load. */
 const NEGLIGIBLE = 0.01;
+const WRITING_SQL = /\b(?:(?:insert|merge)\s+into|delete\s+from|update\s[^;]*?\bset)\s/i;
 
 /** `changesFor` writes factors as scenario values. */
 export async function fitWork(
@@ -43,7 +44,7 @@ export async function fitWork(
       if (sample === undefined) continue;
       tried.set(`${key} ${search.factor}`, sample);
       const ratio = hasParameters(trials, key)
-        ? workRatio(statements.get(key)!, meanOf(sample))
+        ? workRatio(statements.get(key)!, meanOf(sample), isWrite(trials, key))
         : 1;
       search.observe(ratio);
       errors.set(key, Math.abs(ratio - 1) * shareOf(key, statements));
@@ -63,11 +64,16 @@ export function hasParameters({ statements }: Trials, key: string): boolean {
   return statements.some((each) => each.key === key && /\$\d/.test(each.sql));
 }
 
+/** WAL is no sign of a write: readers log too, when they prune pages or set hint bits. */
+function isWrite({ statements }: Trials, key: string): boolean {
+  return statements.some((each) => each.key === key && WRITING_SQL.test(each.sql));
+}
+
 /** The model's work divided by the server's. A write is judged by the rows that it changes. */
-function workRatio({ buffers, rows, walBytes }: MeasuredStatement, model: Sample): number {
-  const writes = model.walBytes > 0 && (walBytes ?? 1) > 0 && model.rows > 0;
+function workRatio({ buffers, rows }: MeasuredStatement, model: Sample, writes: boolean): number {
   const byRows = rows && model.rows >= 0 ? model.rows / rows : 1;
-  if (buffers === null || (writes && Math.max(model.rows, rows ?? 0) > 1.5)) return byRows;
+  if (buffers === null || (writes && model.rows > 0 && Math.max(model.rows, rows ?? 0) > 1.5))
+    return byRows;
   if (Math.abs(model.buffers - buffers) <= BUFFER_SLACK) return 1;
   return model.buffers / Math.max(1, buffers);
 }
