@@ -7,6 +7,7 @@ import { type GivenHardware, measuredHardware } from './hardware.ts';
 import { measuredValues } from './measured.ts';
 import { listOf, MARKS, type Notes } from './notes.ts';
 import { type Pace, setRunLength } from './run-length.ts';
+import { ambiguousGroups } from './statements/ambiguity.ts';
 import { type Group, groupStatements } from './statements/grouping.ts';
 import { type Named, withNames } from './statements/names.ts';
 import { placeholderStatements, statementOf } from './statements/placeholder.ts';
@@ -78,9 +79,21 @@ export function completeLoad(
       .filter(({ members }) => members.length > 0);
   const hasTables = schema.tables.size > 0;
   const groupsOf = (own: Selection | null, activity: Activity | null) => {
-    const evidence = { begins: own?.begins ?? null, transactions: activity?.transactions ?? null };
+    const evidence = {
+      begins: own?.begins ?? null,
+      transactions: activity?.transactions ?? null,
+      lag: activity?.lag ?? 0,
+      beginIntervals: own?.beginIntervals,
+    };
     const selected = hasTables ? (own?.statements ?? []) : [];
-    return without(groupStatements(selected, evidence, linksAmong(selected, schema)));
+    const groups = without(groupStatements(selected, evidence, linksAmong(selected, schema)));
+    const { length } = ambiguousGroups(groups, evidence);
+    if (length > 0) {
+      const what = `total counts leave the grouping of ${counted(length, 'transaction')} ambiguous`;
+      const fix = "import the server's URL with --sample 10s to see which run together";
+      notes.guessed(activity?.source ?? '', `${what}; ${fix}`);
+    }
+    return groups;
   };
   const { activity, onStandbys } = draft.workload;
   const imported = groupsOf(selection, activity);
@@ -251,7 +264,9 @@ function noteStatements({ activity, statements: named, transactions }: ServerLoa
   const period = seconds === null ? '' : `, with their rates over ${formatRoughSeconds(seconds)}`;
   notes.mapped(source, `${counted(statements.length, 'statement')}${period}`);
   const grouped = counted(transactions.length, 'transaction');
-  notes.guessed(source, `their grouping into ${grouped}, from call and commit counts`);
+  const isSampled = statements.some(({ intervals }) => intervals !== undefined);
+  const basis = isSampled ? 'the calls that kept step' : 'call and commit counts';
+  notes.guessed(source, `their grouping into ${grouped}, from ${basis}`);
   const limits = statements.filter(({ hasGuessedLimit }) => hasGuessedLimit).length;
   if (limits > 0) {
     notes.guessed(

@@ -45,6 +45,8 @@ export interface Activity {
   readonly seconds: number | null;
   /** An upper bound on the transactions in the period, from pg_stat_database; null if unknown. */
   readonly transactions: number | null;
+  /** The share by which `transactions` may be off because backends report late. */
+  readonly lag?: number;
   /** The client connections at the time of the import; null if unknown. */
   readonly connections: number | null;
   /** The seconds from the start of the last completed checkpoint to the end of the period. */
@@ -70,6 +72,8 @@ export interface StatementCounters {
   readonly reads: number | null;
   readonly walBytes: number | null;
   readonly fullPageImages: number | null;
+  /** The calls in each interval of a sample; undefined without one. */
+  readonly intervals?: readonly number[] | undefined;
 }
 
 /** A table's name as `workload.statistics` spells it: unquoted, and without `public`. */

@@ -1,5 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { intervalsOf } from '../../src/import/live/watch.ts';
+import { ambiguousGroups } from '../../src/import/statements/ambiguity.ts';
 import { type Evidence, groupStatements } from '../../src/import/statements/grouping.ts';
 
 /** Upper-case names write. Returns the transactions as `count: members`, with `*` for repeats. */
@@ -52,6 +54,41 @@ describe('grouping statements into transactions', () => {
     expect(grouped({ A: 1000, b: 1000, C: 400 }, { begins: 1000, transactions: 1005 })).toEqual([
       '1000: A C*0.4 b',
     ]);
+  });
+
+  test('leaves two unlinked statements apart if chance explains their counts, and says so', () => {
+    const statements = [500, 501, 9000].map((calls) => ({ sql: `${calls}`, calls, writes: true }));
+    const evidence = { begins: 500, transactions: null };
+    const groups = groupStatements(statements, evidence);
+    expect(groups).toHaveLength(3);
+    expect(ambiguousGroups(groups, evidence).map(({ count }) => count)).toEqual([500, 501]);
+  });
+
+  test('tells equal totals apart by their intervals', () => {
+    const arrivals = fc.sample(fc.noBias(fc.integer({ min: 4, max: 16 })), {
+      seed: 1,
+      numRuns: 60,
+    });
+    const calls = arrivals.reduce((a, b) => a + b);
+    const statements = [
+      { sql: 'a', intervals: arrivals },
+      { sql: 'b', intervals: arrivals },
+      { sql: 'c', intervals: arrivals.toReversed() },
+    ].map((each) => ({ ...each, calls, writes: true }));
+    const evidence = { begins: calls, beginIntervals: arrivals, transactions: null };
+    const groups = groupStatements(statements, evidence);
+    expect(groups.map(({ isExplicit, members }) => [isExplicit, members.length])).toEqual([
+      [true, 2],
+      [false, 1],
+    ]);
+    expect(ambiguousGroups(groups, evidence)).toEqual([]);
+  });
+
+  test('takes intervals from an entry that is new, but not from one that was reset', () => {
+    expect(intervalsOf([undefined, undefined, 1, 3, 3, 4, 6, 7, 9])).toEqual([
+      0, 1, 2, 0, 1, 2, 1, 2,
+    ]);
+    expect(intervalsOf([5, 6, 7, 8, 1, 2, 3, 4, 5])).toBeUndefined();
   });
 
   test('keeps the calls of every statement, whatever the evidence', () => {

@@ -1,6 +1,7 @@
 /** Draws applications, and their counters twice, and compares the scripts of the two imports. */
 import { beforeAll, expect, test } from 'vitest';
 import { groupStatements } from '../../src/import/statements/grouping.ts';
+import { INTERVALS } from '../../src/import/statements/intervals.ts';
 import { transactionsOf } from '../../src/import/statements/scripts.ts';
 import { linksAmong } from '../../src/import/statements/statement-keys.ts';
 import { prepareStatement } from '../../src/import/statements/text.ts';
@@ -89,30 +90,71 @@ function counters(app, random) {
   return { calls: shuffled.map(([, each]) => each), begins: begins || null, transactions };
 }
 
+/** The same as the sum of a sample's intervals, during which the load swells and ebbs. */
+function sample(app, random) {
+  const period = random.pick([1000, 5000, 30_000, 400_000]) / INTERVALS;
+  const phase = 6 * random.next();
+  const load = Array.from({ length: INTERVALS }, (_, at) => 1 + 0.3 * Math.sin(phase + at / 7));
+  const draw = (mean, variance) =>
+    Math.max(0, Math.round(mean + random.normal() * Math.sqrt(variance)));
+  const sum = (values) => values.reduce((a, b) => a + b, 0);
+  const calls = [];
+  const beginIntervals = load.map(() => 0);
+  let commits = 0;
+  for (const { isExplicit, parts, failures, weight } of app) {
+    const counts = load.map((level) => draw(level * weight * period, level * weight * period));
+    const failed = counts.map((count) => Math.floor(failures * count + random.next()));
+    const stops = counts.map(() => [0, 1, 2].map(() => random.pick([0, 1, 2, 3, 9, 9])));
+    let position = 0;
+    for (const { mean, variance, texts } of parts) {
+      const runs = counts.map((count) => draw(mean * count, variance * count));
+      for (const sql of texts) {
+        const pending = stops.map((each) => each.filter((stop) => stop <= position).length);
+        const intervals = runs.map((run, at) => {
+          const lost = pending[at] - (pending[at - 1] ?? 0) + (position > 0 ? failed[at] : 0);
+          return run - Math.round(mean * lost);
+        });
+        position++;
+        calls.push([sql, sum(intervals), intervals]);
+        if (!isExplicit) commits += sum(intervals);
+      }
+    }
+    if (isExplicit) for (const [at, count] of counts.entries()) beginIntervals[at] += count;
+  }
+  const shuffled = calls.map((each) => [random.next(), each]).sort(([a], [b]) => a - b);
+  const begins = sum(beginIntervals);
+  const transactions = Math.round((commits + begins) * (0.995 + 0.015 * random.next()));
+  const ordered = shuffled.map(([, each]) => each);
+  return { calls: ordered, begins: begins || null, beginIntervals, transactions };
+}
+
 const signature = (groups) =>
   groups
     .map(([isExplicit, texts]) => `${isExplicit} ${texts.sort()}`)
     .sort()
     .join('\n');
 
-// An application counts only if every script is right. The bounds guard against regressions:
-// counts that are equal by chance cannot be told from those of one transaction.
+// An application counts only if every script is the same, or right. The last column is the share
+// that must be right: without the calls of BEGIN, a block around one statement cannot be seen.
 test.each([
-  ['BEGIN and commit counts', true, true, 2 / 3],
-  ['BEGIN counts', true, false, 0.4],
-  ['commit counts', false, true, 1 / 3],
-  ['neither', false, false, 0.2],
-])('two imports agree, given %s', (_, hasBegins, hasCommits, truth) => {
+  ['a sample', sample, true, true, 0.95, 0.95],
+  ['a sample without BEGIN', sample, false, true, 0.95, 0.5],
+  ['BEGIN and commit counts', counters, true, true, 0.9, 0.9],
+  ['BEGIN counts', counters, true, false, 0.9, 0.9],
+  ['commit counts', counters, false, true, 0.9, 0.5],
+  ['neither', counters, false, false, 0.9, 0.5],
+])('two imports agree, given %s', (_, draw, hasBegins, hasCommits, agreement, truth) => {
   const ddl = [0, 1, 2, 3, 4, 5, 6, 7].flatMap(tablesOf);
   const schema = outlineOf(ddl.map((sql) => ({ source: '', sql })));
   const prepared = new Map();
-  const imported = ({ calls, begins, transactions }) => {
-    const statements = calls.map(([sql, count]) => {
+  const imported = ({ calls, begins, beginIntervals, transactions }) => {
+    const statements = calls.map(([sql, count, intervals]) => {
       if (!prepared.has(sql)) prepared.set(sql, prepareStatement(sql, 1, schema));
-      return { ...prepared.get(sql), calls: count, buffers: null, walBytes: null };
+      return { ...prepared.get(sql), calls: count, intervals, buffers: null, walBytes: null };
     });
     const evidence = {
       begins: hasBegins ? begins : null,
+      beginIntervals: hasBegins && begins ? beginIntervals : undefined,
       transactions: hasCommits ? transactions : null,
     };
     const groups = groupStatements(statements, evidence, linksAmong(statements, schema));
@@ -123,15 +165,15 @@ test.each([
     const texts = groups.map((g) => [g.isExplicit, g.members.map((m) => m.statement.sql)]);
     return { scripts: JSON.stringify(scripts), grouping: signature(texts) };
   };
-  const runs = 100;
+  const runs = 150;
   let [agreed, correct] = [0, 0];
-  for (let seed = 1; seed <= runs; seed++) {
+  for (let seed = 5001; seed <= 5000 + runs; seed++) {
     const app = application(generator(seed));
-    const [a, b] = [1000, 2000].map((offset) => imported(counters(app, generator(seed + offset))));
+    const [a, b] = [1000, 2000].map((offset) => imported(draw(app, generator(seed + offset))));
     const real = signature(app.map((t) => [t.isExplicit, t.parts.flatMap(({ texts }) => texts)]));
     agreed += Number(a.scripts === b.scripts);
     correct += (Number(a.grouping === real) + Number(b.grouping === real)) / 2;
   }
-  expect(agreed / runs).toBeGreaterThanOrEqual(2 / 3);
+  expect(agreed / runs).toBeGreaterThanOrEqual(agreement);
   expect(correct / runs).toBeGreaterThanOrEqual(truth);
 });

@@ -1,11 +1,11 @@
 /** Reads pg_stat_statements for one database, with the period that its counters cover. */
-import { setTimeout } from 'node:timers/promises';
 import { formatPercentDown } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
 import { combine, countersOf, HIDDEN_QUERY, noteNested } from '../statements/counters.ts';
 import { weightOf } from '../statements/selection.ts';
 import type { Activity, StatementCounters } from '../workload.ts';
 import { type Connection, QueryError } from './connection.ts';
+import { entryKey, intervalsOf, watchCalls } from './watch.ts';
 
 export interface Sampling {
   /** Measure the load over this many seconds; null uses the counters since their last reset. */
@@ -34,7 +34,8 @@ interface Clock {
   now: number;
   since: number;
   database_since: number | null;
-  transactions: number;
+  commits: number;
+  rollbacks: number;
   connections: number;
 }
 
@@ -44,6 +45,8 @@ interface Entry {
   readonly counters: StatementCounters;
 }
 
+/** A busy backend adds its commits to pg_stat_database this often. */
+const REPORT_SECONDS = 1;
 const NOT_PRELOADED = '55000';
 const PRELOAD = 'add it to shared_preload_libraries, restart the server';
 
@@ -73,13 +76,20 @@ export async function readActivity(
   let seconds = clock.now - clock.since;
   // The commit counter bounds the transactions only if it is at least as old as the statements'.
   const isComparable = (clock.database_since ?? 0) <= clock.since + 0.02 * seconds;
-  let transactions = isComparable ? clock.transactions : null;
+  let transactions = isComparable ? clock.commits + clock.rollbacks : null;
   if (sampleSeconds !== null) {
-    await setTimeout(1000 * sampleSeconds, undefined, { signal: interrupted });
+    const between = await watchCalls(server, extension, sampleSeconds, interrupted);
     ({ entries, clock } = await snapshot(server, extension));
+    const series = [callsOf(first.entries), ...between, callsOf(entries)];
     entries = difference(entries, first.entries);
+    for (const [key, entry] of entries) {
+      const intervals = intervalsOf(series.map((calls) => calls.get(key)));
+      entries.set(key, { ...entry, counters: { ...entry.counters, intervals } });
+    }
     seconds = clock.now - first.clock.now;
-    transactions = clock.transactions - first.clock.transactions;
+    // Each of the importer's own queries ends with a rollback.
+    const rollbacks = Math.max(0, clock.rollbacks - first.clock.rollbacks - between.length);
+    transactions = clock.commits - first.clock.commits + rollbacks;
   } else if (!extension.has_info) {
     const why = 'this pg_stat_statements does not record its last reset';
     notes.guessed(
@@ -110,6 +120,7 @@ export async function readActivity(
     ...(checkpoint && { sinceCheckpoint: clock.now - checkpoint.at }),
     seconds: Math.max(seconds, 0.001),
     transactions: transactions !== null && transactions > 0 ? transactions : null,
+    ...(sampleSeconds !== null && { lag: Math.min(1, REPORT_SECONDS / seconds) }),
     connections: clock.connections,
   };
 }
@@ -124,14 +135,14 @@ async function snapshot(server: Connection, { schema, has_info: hasInfo }: Exten
   const [clock] = await server.query<Clock>(`
     SELECT date_part('epoch', clock_timestamp()) AS now, date_part('epoch', ${since}) AS since,
       date_part('epoch', stats_reset) AS database_since,
-      (xact_commit + xact_rollback)::float8 AS transactions, numbackends - 1 AS connections
+      xact_commit::float8 AS commits, xact_rollback::float8 AS rollbacks,
+      numbackends - 1 AS connections
     FROM pg_stat_database WHERE datname = current_database()`);
   const entries = new Map<string, Entry>();
   for (const row of rows) {
     const query = String(row['query'] ?? HIDDEN_QUERY);
     const counters = countersOf(query, (name) => (row[name] == null ? null : Number(row[name])));
-    // Hidden statements have no queryid, so those of one role add up.
-    const key = [row['userid'], row['dbid'], row['queryid'], row['toplevel']].join(' ');
+    const key = entryKey(row);
     const known = entries.get(key)?.counters;
     entries.set(key, {
       isHere: row['is_here'] === true,
@@ -140,6 +151,10 @@ async function snapshot(server: Connection, { schema, has_info: hasInfo }: Exten
     });
   }
   return { entries, clock: clock! };
+}
+
+function callsOf(entries: Map<string, Entry>): Map<string, number> {
+  return new Map([...entries].map(([key, { counters }]) => [key, counters.calls]));
 }
 
 /** What was added between two snapshots. An entry that was reset in between counts from zero. */

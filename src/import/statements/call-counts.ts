@@ -14,6 +14,19 @@ export function isSame(a: number, b: number): boolean {
   return Math.abs(a - b) <= inProgress(Math.max(a, b));
 }
 
+/** The probability that independent statements of equal weight have counts this close. */
+export function chanceOf(a: number, b: number): number {
+  return Math.min(1, (2 * Math.abs(a - b) + 1) / Math.sqrt(4 * Math.PI * Math.max(a, b)));
+}
+
+/** Counts that chance gives less often than this need no link between their statements. */
+export const OVERWHELMING = 0.003;
+
+/** Whether the counts alone show that two statements run together. */
+export function isBeyondChance(a: number, b: number): boolean {
+  return a === b || (isSame(a, b) && chanceOf(a, b) <= OVERWHELMING);
+}
+
 /** Whether failed transactions could explain the difference. Chance often does so too. */
 export function isNear(a: number, b: number): boolean {
   return Math.abs(a - b) <= 0.005 * Math.max(a, b) + inProgress(Math.max(a, b));

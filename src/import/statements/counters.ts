@@ -3,6 +3,7 @@
 import { counted } from '../../kernel/format.ts';
 import type { Notes } from '../notes.ts';
 import type { StatementCounters } from '../workload.ts';
+import { addIntervals } from './intervals.ts';
 
 /** The text of a statement that the reading role may not see. */
 export const HIDDEN_QUERY = '<insufficient privilege>';
@@ -55,6 +56,7 @@ export function combine(a: StatementCounters, b: StatementCounters, factor = 1):
     buffers: sum(a.buffers, b.buffers),
     walBytes: sum(a.walBytes, b.walBytes),
     fullPageImages: sum(a.fullPageImages, b.fullPageImages),
+    ...(a.intervals && { intervals: addIntervals(a.intervals, b.intervals) }),
   };
 }
 

@@ -4,8 +4,24 @@
  * mode, or is a loop or an optional part of another transaction, as the links between statements
  * and the counts of BEGIN and of commits suggest. Ties go by text, which does not vary.
  */
-import { isNear, isSame, MAX_REPEATS, repeatsOf } from './call-counts.ts';
-import { type Choice, chooseRoles, type Evidence, matchesBegins, type Role } from './roles.ts';
+import {
+  chanceOf,
+  isBeyondChance,
+  isNear,
+  isSame,
+  MAX_REPEATS,
+  OVERWHELMING,
+  repeatsOf,
+} from './call-counts.ts';
+import { addIntervals, type Drift, driftOf, type Intervals, sharesIn } from './intervals.ts';
+import {
+  type Choice,
+  chooseRoles,
+  type Evidence,
+  exceedsCommits,
+  matchesBegins,
+  type Role,
+} from './roles.ts';
 import type { Link } from './statement-keys.ts';
 
 export type { Evidence };
@@ -15,6 +31,7 @@ export interface Counted {
   readonly verb?: string;
   readonly calls: number;
   readonly writes: boolean;
+  readonly intervals?: Intervals | undefined;
 }
 
 export interface Group<S> {
@@ -34,9 +51,26 @@ type Cluster<S> = readonly S[];
 const MIN_CALLS = 10;
 
 /** The costs of running inside another transaction. A negative one needs no further evidence. */
-const ATTACH = { finishes: -2, lines: -0.6, exact: -0.5, child: 0.7, linked: 1.2, unrelated: 2.5 };
+const ATTACH = {
+  inStep: -2,
+  finishes: -2,
+  lines: -0.6,
+  exact: -0.5,
+  record: -0.2,
+  child: 0.7,
+  linked: 1.2,
+  unrelated: 2.5,
+};
 /** The cost of taking equal counts for a coincidence. */
 const SPLIT = 3;
+/** The gain from a role that the intervals of a sample show. */
+const OBSERVED = 10;
+/** The scores at which statements keep step, with a link between them and without. */
+const IN_STEP = { linkedWrite: 2.2, linkedRead: 3.5, unrelated: 4.5 };
+/** Statements that drift by more than this share of chance do not run once each, together. */
+const MAX_DRIFT = 0.4;
+/** Below this, a drift does not add up: it comes from transactions that span the snapshots. */
+const MIN_LASTING = 0.15;
 
 /** Groups statements into transactions, in the order of their texts. Each keeps its calls. */
 export function groupStatements<S extends Counted>(
@@ -55,6 +89,9 @@ export function byText(a: { readonly sql: string }, b: { readonly sql: string })
 }
 
 const countOf = (cluster: Cluster<Counted>) => Math.max(...cluster.map(({ calls }) => calls));
+/** The statement with the most calls, which failed transactions reach too. */
+const firstOf = <S extends Counted>(cluster: Cluster<S>) =>
+  cluster.reduce((a, b) => (b.calls > a.calls ? b : a));
 const writes = (cluster: Cluster<Counted>) => cluster.some((each) => each.writes);
 const statementsOf = <S>({ members }: Group<S>) => members.map(({ statement }) => statement);
 /** The members that ran as often as their group. */
@@ -64,6 +101,7 @@ const leadersOf = <S extends Counted>(group: Group<S>) =>
 class Grouping<S extends Counted> {
   private readonly evidence: Evidence;
   private readonly linkOf: LinkOf<S>;
+  private readonly drifts = new Map<S, Map<S, Drift | null>>();
 
   constructor(evidence: Evidence, linkOf: LinkOf<S>) {
     this.evidence = evidence;
@@ -75,7 +113,7 @@ class Grouping<S extends Counted> {
     while (best.mismatch > SPLIT) {
       const { clusters } = best;
       const split = clusters
-        .filter(({ length }) => length > 1)
+        .filter((cluster) => cluster.length > 1 && !this.isObserved(cluster))
         .map((cut) => this.choose([...clusters.filter((c) => c !== cut), ...this.halves(cut)]))
         .reduce((a, b) => (b.cost < a.cost ? b : a), best);
       if (split.cost + SPLIT >= best.cost) break;
@@ -104,22 +142,65 @@ class Grouping<S extends Counted> {
     return one.some((a) => other.some((b) => links(a, b)));
   }
 
+  /** Compares the intervals of two clusters; null without a sample. */
+  private drift(one: Cluster<S>, other: Cluster<S>): Drift | null {
+    const [a, b] = [firstOf(one), firstOf(other)];
+    const known = this.drifts.get(a) ?? new Map<S, Drift | null>();
+    if (!known.has(b)) this.drifts.set(a, known.set(b, driftOf(a.intervals, b.intervals)));
+    return known.get(b)!;
+  }
+
+  /** Whether a sample shows that two clusters run once each, together; null if it cannot tell. */
+  private keepsStep(a: Cluster<S>, b: Cluster<S>): boolean | null {
+    const drift = this.drift(a, b);
+    if (drift === null) return null;
+    if (drift.share > MAX_DRIFT) return drift.lasting > MIN_LASTING ? false : null;
+    return drift.score >= IN_STEP.unrelated ? true : null;
+  }
+
+  private isObserved(cluster: Cluster<S>): boolean {
+    return cluster.every((each) => this.keepsStep([each], cluster) === true);
+  }
+
   private clustersOf(statements: readonly S[]): Cluster<S>[] {
-    const clusters: S[][] = [];
-    for (const statement of [...statements].sort((a, b) => b.calls - a.calls)) {
-      const { calls } = statement;
-      const last = clusters.at(-1) ?? [];
-      const joins = last.length > 0 && isSame(last.at(-1)!.calls, calls);
-      if (joins && calls >= MIN_CALLS && isNear(last[0]!.calls, calls)) last.push(statement);
-      else clusters.push([statement]);
-    }
-    // Links allow for failed transactions too.
-    const belong = (a: S[], b: S[]) =>
-      countOf(a) >= MIN_CALLS && isNear(countOf(a), countOf(b)) && this.isLinked(a, b);
+    const together = (a: S, b: S) => {
+      const [low, high] = [Math.min(a.calls, b.calls), Math.max(a.calls, b.calls)];
+      if (low < MIN_CALLS || low < 0.9 * high) return false;
+      const isClose = isNear(low, high) || high - low <= 4;
+      if (!isClose) return false;
+      const observed = this.keepsStep([a], [b]);
+      if (observed !== null) return observed;
+      if (!this.isLinked([a], [b])) return false;
+      return (
+        isSame(low, high) || this.mayHaveFailed(a.calls > b.calls ? [a, b] : [b, a], statements)
+      );
+    };
+    const linked = componentsOf(statements, together);
+    const isAlike = (a: S[], b: S[]) =>
+      countOf(a) >= MIN_CALLS &&
+      a.some((x) => b.some((y) => isSame(x.calls, y.calls))) &&
+      this.keepsStep(a, b) !== false;
     // Workers that keep up run as often as the transaction that adds their jobs.
-    return componentsOf(clusters, belong)
-      .map((parts) => parts.flat().sort(byText))
+    return componentsOf(linked, isAlike)
+      .flatMap((parts) => (isCoincidence(parts) ? parts : [parts.flat()]))
+      .map((cluster) => cluster.sort(byText))
       .flatMap((cluster) => partition(cluster, (each) => this.has('consumes', cluster, [each])));
+  }
+
+  /** Whether failures between two linked statements are the likely cause of their difference. */
+  private mayHaveFailed([more, fewer]: [S, S], all: readonly S[]): boolean {
+    if (more.writes && fewer.writes) return true;
+    // Failures end a transaction after its reads, and many unrelated reads use the same keys.
+    if (more.writes) return false;
+    const distance = (each: S) => Math.abs(each.calls - fewer.calls);
+    return !all.some(
+      (each) =>
+        !each.writes &&
+        each !== fewer &&
+        each.calls >= fewer.calls &&
+        distance(each) < distance(more) &&
+        this.isLinked([each], [fewer]),
+    );
   }
 
   /** Cuts a cluster where it is least linked, and there at the widest gap between counts. */
@@ -139,7 +220,29 @@ class Grouping<S extends Counted> {
   private choose(unsorted: readonly Cluster<S>[]): Choice & { clusters: Cluster<S>[] } {
     const clusters = [...unsorted].sort((a, b) => byText(a[0]!, b[0]!));
     const options = clusters.map((cluster, at) => this.rolesOf(cluster, clusters, 1e-4 * at));
-    return { clusters, ...chooseRoles(options, this.evidence) };
+    return { clusters, ...chooseRoles(this.withBegins(clusters, options), this.evidence) };
+  }
+
+  /** Favors a transaction block for the clusters whose calls rise and fall with those of BEGIN. */
+  private withBegins(
+    clusters: readonly Cluster<S>[],
+    options: readonly Role[][],
+  ): readonly Role[][] {
+    const { beginIntervals } = this.evidence;
+    // A loop rises and falls with its transaction, so it would take some of that share.
+    const leaders = clusters.filter((_, at) =>
+      options[at]!.every(({ cost }) => cost > ATTACH.inStep / 2),
+    );
+    const series = leaders.map((cluster) => firstOf(cluster).intervals ?? []);
+    const isSampled = beginIntervals && series.every(({ length }) => length > 0);
+    const shares = isSampled ? sharesIn(beginIntervals, series) : null;
+    return options.map((roles, at) => {
+      const share = shares?.[leaders.indexOf(clusters[at]!)] ?? 0.5;
+      const gain = OBSERVED * (2 * share - 1);
+      return roles.map((role) =>
+        role.kind === 'explicit' ? { ...role, cost: role.cost - gain } : role,
+      );
+    });
   }
 
   /** `tie` is a small cost that makes the first in text win among equals. */
@@ -154,7 +257,9 @@ class Grouping<S extends Counted> {
     // A claim by SELECT needs a block to hold its lock; one by UPDATE is made to do without.
     const isLocking = claims.some(({ verb }) => verb === 'select');
     const isSeveral = cluster.length > 1 && claims.length === 0;
-    const mayBegin = begins !== null || (transactions === null && writes(cluster));
+    const calls = all.flat().reduce((sum, each) => sum + each.calls, 0);
+    const hasBlocks = transactions === null || exceedsCommits(calls, this.evidence);
+    const mayBegin = begins !== null || (hasBlocks && writes(cluster));
     const isLikely = isLocking || (mayBegin && (isSeveral || isParent));
     const explicit = isLikely ? 0 : (isSeveral || isParent ? 0.5 : 1.5) + (writes(cluster) ? 0 : 1);
     const roles: Role[] = [
@@ -165,7 +270,7 @@ class Grouping<S extends Counted> {
     const hosts = others.filter((each) => each.length > 1);
     const cost = Math.min(
       ...others.map((host) => this.attachCost(cluster, host, countOf(host))),
-      this.sharing(cluster, hosts, (host) => host) === undefined ? Infinity : ATTACH.exact,
+      this.sharing(cluster, hosts, (host) => host) === undefined ? Infinity : sharedCost(cluster),
     );
     // A parent with children of its own is seldom a mere part of its own parent's transaction.
     const floor = isParent ? ATTACH.child : -Infinity;
@@ -178,6 +283,25 @@ class Grouping<S extends Counted> {
 
   /** The cost of running `cluster` in the transaction of `host`, which ran `count` times. */
   private attachCost(cluster: Cluster<S>, host: Cluster<S>, count: number): number {
+    const cost = this.attachCostByCounts(cluster, host, count);
+    const leaders = host.filter(({ calls }) => isNear(calls, count));
+    const drift = this.drift(cluster, leaders.length > 0 ? leaders : host);
+    if (drift === null) return cost;
+    const linked = writes(cluster) ? IN_STEP.linkedWrite : IN_STEP.linkedRead;
+    if (drift.score < (this.isLinked(host, cluster) ? linked : IN_STEP.unrelated)) {
+      // A rare part of a transaction drifts almost as an independent statement does.
+      const chance = Math.min(0.6, countOf(cluster) / count);
+      const wouldShow =
+        drift.share > (1.6 * (1 - chance)) / (1 + chance) + 0.1 && drift.lasting > MIN_LASTING;
+      return wouldShow && !this.has('finishes', host, cluster) ? cost + OBSERVED : cost;
+    }
+    // Both keep step with each other, but only one can be the part.
+    const reverse = this.attachCostByCounts(host, cluster, countOf(cluster));
+    const isPart = cost < reverse || (cost === reverse && countOf(cluster) < count);
+    return isPart ? Math.min(cost, 0) + cost / 100 + ATTACH.inStep + drift.share : cost;
+  }
+
+  private attachCostByCounts(cluster: Cluster<S>, host: Cluster<S>, count: number): number {
     const calls = countOf(cluster);
     const isApart = this.has('consumes', host, cluster) || this.has('consumes', cluster, host);
     if (isApart || calls > MAX_REPEATS * count) return Infinity;
@@ -189,9 +313,13 @@ class Grouping<S extends Counted> {
     const factor = Math.round(calls / count);
     const isLoop = factor > 1 && host.length > 1;
     if (this.has('child', host, cluster)) return calls > 0.85 * count ? ATTACH.lines : ATTACH.child;
-    if (isLoop && isLinked && isNear(calls, factor * count)) return ATTACH.exact;
-    if (isLoop && isSame(calls, factor * count)) return calls % count === 0 ? -0.1 : ATTACH.child;
+    // Weights are often multiples of each other, and unrelated reads often use the same keys.
+    const isMultiple = (writes(cluster) ? isNear : isBeyondChance)(calls, factor * count);
+    if (isLoop && isLinked && isMultiple) return ATTACH.exact;
+    if (isLoop && calls === factor * count && (cluster.length > 1 || writes(cluster))) return -0.1;
     if (this.has('follows', host, cluster)) return ATTACH.child + 0.1;
+    const isRecord = isLinked && cluster.every(({ verb }) => verb === 'insert');
+    if (isRecord && calls < count && host.length > 1 && writes(host)) return ATTACH.record;
     const doubt = (writes(cluster) ? 0 : 0.5) + (host.length > 1 ? 0 : 0.4);
     return (isLinked ? ATTACH.linked : ATTACH.unrelated) + doubt - (isRest ? 0.3 : 0);
   }
@@ -201,7 +329,11 @@ class Grouping<S extends Counted> {
     const calls = countOf(cluster);
     const explains = (a: Cluster<S>, b: Cluster<S>) => {
       const both = countOf(a) + countOf(b);
-      return both === calls || (isSame(both, calls) && this.isLinked([...a, ...b], cluster));
+      if (!isSame(both, calls)) return false;
+      const sum = addIntervals(firstOf(a).intervals, firstOf(b).intervals);
+      const drift = driftOf(firstOf(cluster).intervals, sum);
+      if (drift !== null) return drift.share < MAX_DRIFT;
+      return both === calls || (this.isLinked(a, cluster) && this.isLinked(b, cluster));
     };
     return hosts
       .flatMap((a, at) => hosts.slice(at + 1).map((b) => [a, b]))
@@ -227,7 +359,7 @@ class Grouping<S extends Counted> {
           const cost = this.attachCost(cluster, statementsOf(host), host.count);
           return { cluster, hosts: [host], cost: cost + (host.isExplicit ? 0 : 0.2) };
         });
-        return pair ? [{ cluster, hosts: pair, cost: ATTACH.exact }, ...single] : single;
+        return pair ? [{ cluster, hosts: pair, cost: sharedCost(cluster) }, ...single] : single;
       });
       const none = { cluster: [...left][0]!, hosts: [] as Group<S>[], cost: Infinity };
       const { cluster, hosts, cost } = offers.reduce((a, b) => (b.cost < a.cost ? b : a), none);
@@ -262,6 +394,21 @@ class Grouping<S extends Counted> {
     }
     return [...left];
   }
+}
+
+/** The cost of running in two transactions. A sample confirms it, so it beats either alone. */
+function sharedCost(cluster: Cluster<Counted>): number {
+  return firstOf(cluster).intervals === undefined ? ATTACH.exact : -OBSERVED / 2;
+}
+
+/** Whether chance may have given unlinked clusters their equal counts. */
+function isCoincidence(parts: readonly Cluster<Counted>[]): boolean {
+  const counts = parts.map(countOf).sort((a, b) => b - a);
+  if (counts.length === 2 && parts.every(({ length }) => length === 1)) {
+    return !isBeyondChance(counts[0]!, counts[1]!);
+  }
+  const chance = counts.slice(1).reduce((all, each, at) => all * chanceOf(counts[at]!, each), 1);
+  return chance > OVERWHELMING && !(counts.length > 2 && counts[0] === counts.at(-1));
 }
 
 function groupOf<S extends Counted>(cluster: Cluster<S>, isExplicit: boolean): Group<S> {

@@ -4,12 +4,17 @@
  * noise, so that structure and text decide between equal weights.
  */
 import { inProgress } from './call-counts.ts';
+import type { Intervals } from './intervals.ts';
 
 export interface Evidence {
   /** The calls of BEGIN; null if the source shows none. */
   readonly begins: number | null;
   /** An upper bound on the number of transactions; null if unknown. */
   readonly transactions: number | null;
+  /** The share by which `transactions` may be off because backends report late. */
+  readonly lag?: number;
+  /** The calls of BEGIN in each interval of a sample. */
+  readonly beginIntervals?: Intervals | undefined;
 }
 
 /** One way for a cluster to run, with the BEGINs and commits that it would account for. */
@@ -39,8 +44,13 @@ export function matchesBegins(begins: number, evidence: Evidence): boolean {
 }
 
 /** The share of `a` by which it exceeds `b`, less the slack. */
-function beyond(a: number, b: number): number {
-  return Math.max(0, 1 - b / Math.max(a, 1) - SLACK);
+function beyond(a: number, b: number, lag = 0): number {
+  return Math.max(0, 1 - b / Math.max(a, 1) - SLACK - lag);
+}
+
+/** Whether the server counted clearly fewer transactions than `commits`. */
+export function exceedsCommits(commits: number, { transactions, lag }: Evidence): boolean {
+  return transactions !== null && beyond(commits, transactions, lag) > 0;
 }
 
 function mismatch(begins: number, commits: number, evidence: Evidence): number {
@@ -50,8 +60,8 @@ function mismatch(begins: number, commits: number, evidence: Evidence): number {
     cost += INEXACT + 100 * beyond(evidence.begins, begins) + 20 * beyond(begins, evidence.begins);
   }
   if (evidence.transactions !== null) {
-    cost += 300 * beyond(commits, evidence.transactions);
-    cost += Math.min(4, 40 * beyond(evidence.transactions, commits));
+    cost += 300 * beyond(commits, evidence.transactions, evidence.lag);
+    cost += Math.min(4, 40 * beyond(evidence.transactions, commits, evidence.lag));
   }
   return cost;
 }

@@ -5,6 +5,7 @@ import type { Notes } from '../notes.ts';
 import type { SchemaOutline } from '../table-outline.ts';
 import type { Activity, StatementCounters } from '../workload.ts';
 import { combine, HIDDEN_QUERY } from './counters.ts';
+import type { Intervals } from './intervals.ts';
 import { type PreparedText, prepareStatement } from './text.ts';
 
 export interface Statement extends PreparedText, StatementCounters {}
@@ -16,6 +17,8 @@ export interface Selection {
   readonly control: readonly StatementCounters[];
   /** The calls of BEGIN; null if there are none. */
   readonly begins: number | null;
+  /** The same in each interval of a sample. */
+  readonly beginIntervals: Intervals | undefined;
   /** Everything that ran, except the importer's own queries. */
   readonly all: readonly StatementCounters[];
   /** The same without one-off jobs. */
@@ -45,7 +48,7 @@ export function selectStatements(
     if (!leftOut.has(reason)) leftOut.set(reason, []);
     leftOut.get(reason)!.push(statement);
   };
-  let begins = 0;
+  let begin: StatementCounters | undefined;
   for (const counters of activity.statements) {
     const { query, calls, rows } = counters;
     if (calls <= 0) continue;
@@ -60,7 +63,7 @@ export function selectStatements(
       const known = work.get(prepared.sql);
       work.set(prepared.sql, { ...prepared, ...(known ? combine(known, counters) : counters) });
     } else control.push(counters);
-    if (prepared.kind === 'begin') begins += calls;
+    if (prepared.kind === 'begin') begin = begin ? combine(begin, counters) : counters;
   }
   const ranked = [...work.values()].sort((a, b) => weightOf([b]) - weightOf([a]));
   const isBusy = ranked.some(({ calls }) => calls >= RECURRING_CALLS);
@@ -77,7 +80,8 @@ export function selectStatements(
     else notes.ignored(activity.source, text);
   }
   const regular = all.filter(({ calls }) => !isBusy || calls > 1);
-  return { statements, control, begins: begins > 0 ? begins : null, all, regular };
+  const begins = begin?.calls ?? null;
+  return { statements, control, begins, beginIntervals: begin?.intervals, all, regular };
 }
 
 const HIDDEN = 'that this role may not read; GRANT pg_monitor to it and import again';
