@@ -1,0 +1,68 @@
+/**
+ * A short version of `npm run fidelity -- --twin`: imports a small application from a real server,
+ * predicts, and only then measures. It compares work alone, which does not depend on CPU speed.
+ */
+import { fileURLToPath } from 'node:url';
+import { beforeAll, expect, test } from 'vitest';
+import { readApplication } from '../../bench/fidelity/twin/application.ts';
+import { observe } from '../../bench/fidelity/twin/load.ts';
+import { measureBase, measureTruth } from '../../bench/fidelity/twin/measure.ts';
+import { importCluster, predict } from '../../bench/fidelity/twin/predict.ts';
+import { untracked, withCopy } from '../../bench/fidelity/twin/server.ts';
+import { planningServer } from '../helpers/planning-server.ts';
+import { Workspace } from '../import/harness.ts';
+
+const TOLERANCE = 0.15;
+const READS_FACTOR = 2;
+const SECONDS = 3;
+
+const work = new Workspace(planningServer());
+const [cluster, scenario] = [work.path('data'), work.path('recipes.yaml')];
+const recipes = readApplication('recipes', fileURLToPath(new URL('applications', import.meta.url)));
+
+async function pgherd(words) {
+  const shorter = words[0] === 'run' ? ['--set', 'duration=10s'] : [];
+  const { status, stdout, stderr } = await work.pgherd(...words, ...shorter);
+  return { status, out: stdout, err: stderr };
+}
+
+const error = (model, server) => Math.abs(model / server - 1);
+
+let base: Awaited<ReturnType<typeof measureBase>>;
+let prediction: Awaited<ReturnType<typeof predict>>;
+
+beforeAll(async () => {
+  base = await measureBase(recipes, cluster, SECONDS);
+  await importCluster(recipes, cluster, base, scenario, pgherd);
+  prediction = await predict(recipes, base, scenario, ['smallBuffers'], pgherd);
+  expect(prediction.failures).toEqual([]);
+});
+
+test.each(['buffers', 'walBytes'])('the model has the total %s of the server', (key) => {
+  const server = base.statements.reduce((sum, each) => sum + each[key], 0) / SECONDS;
+  expect(error(prediction.match.totals[key].model, server)).toBeLessThan(TOLERANCE);
+});
+
+test('it predicts the pages read per transaction with a small shared_buffers', async () => {
+  const { answers } = await measureTruth(recipes, cluster, base, SECONDS, ['smallBuffers']);
+  const ratio = prediction.pgherd.smallBuffers / answers.smallBuffers;
+  expect(ratio).toBeGreaterThan(1 / READS_FACTOR);
+  expect(ratio).toBeLessThan(READS_FACTOR);
+});
+
+test('it predicts the buffers that the missing index saves', async () => {
+  const migration = `workload.migrations=${recipes.index.create}`;
+  const { out } = await pgherd(['verify', scenario, '--set', migration, '--json', '-']);
+  const predicted = prediction.match.totals.buffers.model - JSON.parse(out).totals.buffers.model;
+
+  const indexed = await withCopy(recipes, cluster, {}, (server) => {
+    untracked(server, recipes.index.create);
+    return observe(server, recipes, { seconds: 1 });
+  });
+  // Means per call at today's rate, so that the random mix of a short run does not count.
+  const [before, after] = [base, indexed].map(({ statements }) =>
+    statements.find(({ query }) => query.includes(recipes.index.statementContains)),
+  );
+  const saved = (before.buffers - (before.calls * after.buffers) / after.calls) / SECONDS;
+  expect(error(predicted, saved)).toBeLessThan(TOLERANCE);
+});
