@@ -2,9 +2,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { withValues } from '../../src/import/render.ts';
+import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from './harness.ts';
 
-const work = new Workspace();
+const work = new Workspace(planningServer());
 const CPU = 'servers.pg1.cpu.utilization';
 const PERIOD = 600;
 

@@ -14,8 +14,37 @@ const DEFAULT_SECONDS = 60;
 
 const ENTRY = new URL(`./pglite-worker${import.meta.url.slice(-3)}`, import.meta.url);
 
+/** How long an unused thread is kept. A fit or a search asks for plans again within seconds. */
+const IDLE_MILLISECONDS = 60_000;
+
+export interface PgliteThread extends PlanningServer {
+  readonly hasFailed: () => boolean;
+  /** Whether the thread keeps the process alive. */
+  setReferenced(isReferenced: boolean): void;
+}
+
+let idle: { readonly thread: PgliteThread; readonly timer: NodeJS.Timeout } | null = null;
+
+/** Like `startPgliteThread`, but `close` keeps the thread for the next caller for a while. */
+export async function borrowPgliteThread(): Promise<PlanningServer> {
+  const takeIdle = () => {
+    const { thread = null, timer } = idle ?? {};
+    clearTimeout(timer);
+    idle = null;
+    return thread;
+  };
+  const thread = takeIdle() ?? (await startPgliteThread());
+  thread.setReferenced(true);
+  const close = async () => {
+    if (idle !== null || thread.hasFailed()) return thread.close();
+    thread.setReferenced(false);
+    idle = { thread, timer: setTimeout(() => takeIdle()?.close(), IDLE_MILLISECONDS).unref() };
+  };
+  return { ...thread, close };
+}
+
 /** Starts PGlite in a thread. `mostSeconds` caps the time limit of every query. */
-export async function startPgliteThread(mostSeconds = Infinity): Promise<PlanningServer> {
+export async function startPgliteThread(mostSeconds = Infinity): Promise<PgliteThread> {
   let worker: Worker | null = null;
   /** An error of the thread itself, such as a failed resize. The next query throws it. */
   let failure: Error | null = null;
@@ -57,6 +86,8 @@ export async function startPgliteThread(mostSeconds = Infinity): Promise<Plannin
       isUsed = true;
     },
     close: stop,
+    hasFailed: () => failure !== null,
+    setReferenced: (isReferenced) => (isReferenced ? worker?.ref() : worker?.unref()),
   };
 }
 

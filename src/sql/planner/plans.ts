@@ -21,7 +21,7 @@ export function usualSources(): PlanSources {
   return {
     folders: [SHIPPED, own],
     keep: own,
-    start: async () => (await import('./pglite-thread.ts')).startPgliteThread(),
+    start: async () => (await import('./pglite-thread.ts')).borrowPgliteThread(),
   };
 }
 
@@ -75,6 +75,9 @@ export class Plans {
         this.known.set(key, planned);
         if (planned.ok) writePlans(this.sources.keep, key, planned.answer);
       }
+    } catch (error) {
+      await server.discard?.();
+      throw error;
     } finally {
       await server.close();
     }

@@ -65,6 +65,6 @@ export class Locality {
   }
 
   finish(): void {
-    for (const search of [this.general, ...this.writers.values()]) search.finish();
+    for (const search of [this.general, ...this.writers.values()]) search.finishAhead();
   }
 }

@@ -58,6 +58,14 @@ export class FactorSearch {
     this.isDone = true;
   }
 
+  /** Settles on the next factor, untried, if the figure has followed the factor so far. */
+  finishAhead(): void {
+    const [last, before] = [this.points.at(-1), this.points.at(-2)];
+    const follows = last && before && (last.error - before.error) / (last.x - before.x) >= FLAT;
+    if (!this.isDone && follows) this.isDone = true;
+    else if (!this.isDone) this.finish();
+  }
+
   private next(): number | null {
     const { points } = this;
     const below = points.findLast(({ error }) => error < 0);

@@ -42,6 +42,9 @@ const FEW_CALLS = 15;
 const SHORTEST_PROBE = 5;
 /** The lowest checkpoint_timeout, in seconds. */
 const SHORTEST_CYCLE = 30;
+/** Up to four index ends of about three pages each; an unindexed column has none. */
+const BUFFERS_PER_JOIN = 10;
+const JOIN_CLAUSE = /[a-z_"]\w*"?\.[\w"]+\s*=\s*[a-z_"]\w*"?\.[\w"]+|\busing\s*\(/gi;
 const CONNECTION_KEYS = ['connect', 'protocol', 'zone', 'options', 'sslmode', 'database'];
 const JUDGEMENTS = ['faults', 'observe', 'slo', 'expect', 'claims', 'invariants', 'alerts', 'size'];
 
@@ -93,7 +96,22 @@ export class Trials {
     const derived = await this.simulator.derive(this.run, all);
     if (!derived.ok) throw new CannotCompare(derived.problems);
     const [result] = await this.simulator.simulate([{ run: derived.run, seed }]);
-    return { run: derived.run, result: result! };
+    const statements = (result!.statements ?? []).map((each) => {
+      const planner = (each.times?.plans ?? 0) * this.plannerBuffers(each.name ?? each.query);
+      return planner > 0 ? { ...each, buffersHit: (each.buffersHit ?? 0) + planner } : each;
+    });
+    return { run: derived.run, result: { ...result!, statements } };
+  }
+
+  /**
+   * The buffers of planning a statement once, if the server counts them. With track_planning it
+   * does, and for each join clause the planner reads the ends of both columns' indexes
+   * (selfuncs.c: mergejoinscansel, get_actual_variable_range).
+   */
+  plannerBuffers(key: string): number {
+    if ((this.measured.statements.get(key)?.planningTime ?? null) === null) return 0;
+    const { sql = '' } = this.statements.find((each) => each.key === key) ?? {};
+    return BUFFERS_PER_JOIN * (sql.match(JOIN_CLAUSE)?.length ?? 0);
   }
 
   /** A shorter run starts where it logs full-page images at the mean rate of the whole run. */

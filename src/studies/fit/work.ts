@@ -43,9 +43,7 @@ export async function fitWork(
       const sample = sumOf([samples.get(key), sampleOf(key)]);
       if (sample === undefined) continue;
       tried.set(`${key} ${search.factor}`, sample);
-      const ratio = hasParameters(trials, key)
-        ? workRatio(statements.get(key)!, meanOf(sample), isWrite(trials, key))
-        : 1;
+      const ratio = hasParameters(trials, key) ? workRatio(trials, key, meanOf(sample)) : 1;
       search.observe(ratio);
       errors.set(key, Math.abs(ratio - 1) * shareOf(key, statements));
     }
@@ -70,11 +68,14 @@ function isWrite({ statements }: Trials, key: string): boolean {
 }
 
 /** The model's work divided by the server's. A write is judged by the rows that it changes. */
-function workRatio({ buffers, rows }: MeasuredStatement, model: Sample, writes: boolean): number {
+function workRatio(trials: Trials, key: string, model: Sample): number {
+  const { buffers, rows } = trials.measured.statements.get(key)!;
+  const writes = isWrite(trials, key);
+  const slack = BUFFER_SLACK + (model.plans * trials.plannerBuffers(key)) / 2;
   const byRows = rows && model.rows >= 0 ? model.rows / rows : 1;
   if (buffers === null || (writes && model.rows > 0 && Math.max(model.rows, rows ?? 0) > 1.5))
     return byRows;
-  if (Math.abs(model.buffers - buffers) <= BUFFER_SLACK) return 1;
+  if (Math.abs(model.buffers - buffers) <= slack) return 1;
   return model.buffers / Math.max(1, buffers);
 }
 
