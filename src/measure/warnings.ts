@@ -45,6 +45,7 @@ export type WarningData =
   | { code: 'inexact-match'; verdict: 'fair' | 'poor' }
   | { code: 'unverified' }
   | { code: 'other-databases'; share: number }
+  | { code: 'unmeasured-reads'; share: number }
   | { code: 'few-transactions'; transactions: number }
   | { code: 'burstable-cpu'; instance: string }
   | { code: 'thin-margin'; cpu: number }

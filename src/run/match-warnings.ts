@@ -1,6 +1,7 @@
 /** Warns if a scenario with a server's measurements does not reproduce that server. */
 import { formatPercent } from '../kernel/format.ts';
 import type { Match, Matched } from '../measure/match.ts';
+import { type Metrics, read } from '../measure/reading.ts';
 import { type Warning, warnIf } from '../measure/warnings.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { cpuRelation } from './confidence.ts';
@@ -8,6 +9,9 @@ import { cpuRelation } from './confidence.ts';
 const MOST_REASONS = 2;
 /** A smaller share of the execution time in other databases is not worth a warning. */
 const LEAST_OTHER_SHARE = 0.01;
+/** Reads are unmeasured above this share of all page accesses, and this multiple of today's. */
+const LEAST_READ_SHARE = 0.02;
+const MOST_READ_GROWTH = 5;
 
 const NOT_FITTED =
   'the scenario has measurements, but was never fitted to them, so its figures may be far off; ' +
@@ -43,6 +47,24 @@ export function matchWarnings({ measured, servers, hosts }: Scenario): Warning[]
       UNKNOWN_CPU,
     ),
   ];
+}
+
+/** A server that finds its pages in shared buffers does not show which of them repeat. */
+export function readWarnings({ measured }: Scenario, metrics: Metrics): Warning[] {
+  if (!measured?.match) return [];
+  const statements = [...measured.statements.values()];
+  const sum = (figure: 'buffers' | 'reads') =>
+    statements.reduce((all, each) => all + each.rate * (each[figure] ?? 0), 0);
+  const today = sum('reads') / sum('buffers');
+  const reads = read(metrics).total('servers.<server>.buffers.reads');
+  const share = reads / (reads + read(metrics).total('servers.<server>.buffers.hits'));
+  return warnIf(
+    share > Math.max(LEAST_READ_SHARE, MOST_READ_GROWTH * today),
+    { code: 'unmeasured-reads', share },
+    `${formatPercent(share)} of the pages miss shared buffers, against ${formatPercent(today)} on ` +
+      'the measured server, whose counters do not show which pages repeat, so the reads can be ' +
+      'several times too high or too low; to be sure, import a server with as little memory',
+  );
 }
 
 function verdictWarnings({ verdict, reasons }: Match): Warning[] {

@@ -29,7 +29,7 @@ import { confidenceOf } from './confidence.ts';
 import { deadConnectionWarnings } from './dead-connections.ts';
 import { Driver } from './driver.ts';
 import { limitWarnings } from './limits.ts';
-import { matchField, matchWarnings } from './match-warnings.ts';
+import { matchField, matchWarnings, readWarnings } from './match-warnings.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
 import { workOf } from './run-time.ts';
@@ -156,6 +156,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     invariants: measured.invariants,
     ...warningFields([
       ...matchWarnings(scenario),
+      ...readWarnings(scenario, record),
       ...run.warnings.map(resultWarning),
       ...stillDown,
       ...deadConnectionWarnings(scenario, world, record, measured.outages),

@@ -121,6 +121,17 @@ describe('run', () => {
     expect([ran.status, found.status]).toEqual([0, 0]);
   });
 
+  test.each([
+    [0, '128MB', false],
+    [0, '1MB', true],
+    [1, '1MB', false],
+  ])('with %d reads measured and %s, reads are unmeasured: %s', async (reads, size, warns) => {
+    const statements = { lookup: { calls: '20/s', buffers_hit: 3, buffers_read: reads } };
+    const text = scenario(measured(1, { statements }), { postgresql: { shared_buffers: size } });
+    const { json } = await pgherd('run', text);
+    expect(codesOf(json.runs[0]).includes('unmeasured-reads')).toBe(warns);
+  });
+
   test('explain states the match', async () => {
     expect((await pgherd('explain', scenario(measured(1.3)))).out).toContain('server: fair');
   });

@@ -9,6 +9,8 @@ export interface SearchRange {
   readonly tolerance: number;
   /** The power of the factor that the figure is assumed to follow at first. */
   readonly elasticity: number;
+  /** A figure that follows a lower power of the factor is no evidence for that factor. */
+  readonly leastElasticity?: number;
 }
 
 /** The logarithms of a factor and of the figure's ratio to the target. */
@@ -16,14 +18,16 @@ interface Point {
   readonly factor: number;
   readonly x: number;
   readonly error: number;
+  /** The size of the error beyond the slack. */
+  readonly excess: number;
 }
 
 /** Below this elasticity, the figure does not respond. */
 const FLAT = 0.04;
 const LONGEST_STEP = ln(50);
-/** A factor other than 1 must reduce the error by this much, and a little more if it is extreme. */
+/** A factor other than 1 must reduce the error by this much, and by more if it is extreme. */
 const LEAST_GAIN = 0.03;
-const GAIN_PER_STEP = 0.015;
+const LEAST_ELASTICITY = 0.015;
 /** A figure of zero counts as this share of the target. */
 const LEAST_RATIO = 1e-3;
 
@@ -38,13 +42,18 @@ export class FactorSearch {
     this.range = range;
   }
 
-  /** Records the figure at `factor`, as a ratio to the target, and moves on. */
-  observe(ratio: number): void {
+  /**
+   * Records the figure at `factor`, and moves on. The figure and its `slack`, a difference that the
+   * factor should not make up for, are given as ratios to the target.
+   */
+  observe(ratio: number, slack = 0): void {
     if (this.isDone) return;
     const { factor, points, range } = this;
     const error = ln(Math.max(LEAST_RATIO, ratio));
-    points.push({ factor, x: ln(factor), error });
-    const x = Math.abs(error) <= ln(range.tolerance) ? null : this.next();
+    const nearest = Math.min(ratio + slack, Math.max(ratio - slack, 1));
+    const excess = Math.abs(ln(Math.max(LEAST_RATIO, nearest)));
+    points.push({ factor, x: ln(factor), error, excess });
+    const x = excess === 0 || Math.abs(error) <= ln(range.tolerance) ? null : this.next();
     const next = x === null ? factor : Math.min(range.most, Math.max(range.least, exp(x)));
     this.factor = significant(next, 3);
     if (points.some((each) => Math.abs(each.factor / this.factor - 1) < 0.02)) this.finish();
@@ -52,8 +61,9 @@ export class FactorSearch {
 
   /** Settles on the best factor so far. */
   finish(): void {
-    const cost = ({ x, error }: Point) =>
-      Math.abs(error) + (x === 0 ? 0 : LEAST_GAIN + GAIN_PER_STEP * Math.abs(x));
+    const { leastElasticity = LEAST_ELASTICITY } = this.range;
+    const cost = ({ x, excess }: Point) =>
+      excess + (x === 0 ? 0 : LEAST_GAIN + leastElasticity * Math.abs(x));
     this.factor = this.points.toSorted((a, b) => cost(a) - cost(b))[0]?.factor ?? 1;
     this.isDone = true;
   }

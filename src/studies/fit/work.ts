@@ -12,7 +12,14 @@ export interface FittedWork {
   readonly samples: Samples;
 }
 
-const RANGE: SearchRange = { least: 0.001, most: 1e6, tolerance: 1.06, elasticity: 0.8 };
+const RANGE: SearchRange = {
+  least: 0.001,
+  most: 1e6,
+  tolerance: 1.06,
+  elasticity: 0.8,
+  // Under a LIMIT, a huge factor gains a buffer or two, and sends every call to the hottest key.
+  leastElasticity: 0.05,
+};
 /** Each round has Postgres plan the statements again. */
 const MOST_ROUNDS = 4;
 /** The model's B-trees may have a level more or less, which no parameter should make up for. */
@@ -43,8 +50,8 @@ export async function fitWork(
       const sample = sumOf([samples.get(key), sampleOf(key)]);
       if (sample === undefined) continue;
       tried.set(`${key} ${search.factor}`, sample);
-      const ratio = hasParameters(trials, key) ? workRatio(trials, key, meanOf(sample)) : 1;
-      search.observe(ratio);
+      const { ratio, slack = 0 } = compareWork(trials, key, meanOf(sample));
+      search.observe(ratio, slack);
       errors.set(key, Math.abs(ratio - 1) * shareOf(key, statements));
     }
     open = [...searches].flatMap(([key, { isDone }]) => (isDone || !errors.has(key) ? [] : key));
@@ -68,15 +75,20 @@ function isWrite({ statements }: Trials, key: string): boolean {
 }
 
 /** The model's work divided by the server's. A write is judged by the rows that it changes. */
-function workRatio(trials: Trials, key: string, model: Sample): number {
+function compareWork(
+  trials: Trials,
+  key: string,
+  model: Sample,
+): { ratio: number; slack?: number } {
+  if (!hasParameters(trials, key)) return { ratio: 1 };
   const { buffers, rows } = trials.measured.statements.get(key)!;
   const writes = isWrite(trials, key);
   const slack = BUFFER_SLACK + (model.plans * trials.plannerBuffers(key)) / 2;
   const byRows = rows && model.rows >= 0 ? model.rows / rows : 1;
   if (buffers === null || (writes && model.rows > 0 && Math.max(model.rows, rows ?? 0) > 1.5))
-    return byRows;
-  if (Math.abs(model.buffers - buffers) <= slack) return 1;
-  return model.buffers / Math.max(1, buffers);
+    return { ratio: byRows };
+  const target = Math.max(1, buffers);
+  return { ratio: model.buffers / target, slack: slack / target };
 }
 
 /** A statement's share of the buffers or of the time, whichever is larger. */
