@@ -23,17 +23,16 @@ const LEAST_SHARE = 0.001;
 
 /** Returns `other_databases`, `totals` and `statements`. */
 export function measuredValues(servers: readonly ServerCounters[]): DraftMap {
-  const perSecond = (of: (each: StatementCounters) => number | null, part = wholeOf) => {
-    const all = servers.flatMap((own) => part(own).map((each) => [of(each), own.seconds] as const));
+  const perSecond = (of: (each: StatementCounters) => number | null) => {
+    const all = servers.flatMap((own) =>
+      wholeOf(own).map((each) => [of(each), own.seconds] as const),
+    );
     const known = all.filter(([value]) => value !== null);
     return known.length > 0 ? known.reduce((sum, [value, time]) => sum + value! / time, 0) : null;
   };
   const time = perSecond((each) => each.time);
-  const others =
-    (perSecond(
-      (each) => each.time,
-      (own) => own.otherDatabases,
-    ) ?? 0) / (time || 1);
+  const primary = servers.find(({ server }) => server === null) ?? servers[0]!;
+  const others = timeOf(primary.otherDatabases) / (timeOf(wholeOf(primary)) || 1);
   const totals = present({
     calls: rate(perSecond(({ calls }) => calls)!),
     execution_time: duration(time),
@@ -49,6 +48,10 @@ export function measuredValues(servers: readonly ServerCounters[]): DraftMap {
     totals,
     statements: Object.fromEntries(statements),
   };
+}
+
+function timeOf(statements: readonly StatementCounters[]): number {
+  return statements.reduce((sum, { time }) => sum + (time ?? 0), 0);
 }
 
 function wholeOf({ regular, otherDatabases }: ServerCounters): readonly StatementCounters[] {

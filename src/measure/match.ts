@@ -26,7 +26,7 @@ export interface Match {
   readonly totals: ComparedTotals;
   /** The share of execution time that falls on the same statements; null without times. */
   readonly overlap: number | null;
-  /** The share of the server's execution time that belongs to databases outside the scenario. */
+  /** The share of the primary's execution time that belongs to databases outside the scenario. */
   readonly otherDatabases: number;
   /**
    * The model's demand for CPU may be too high or too low by this factor, at least 1, even on the
@@ -59,6 +59,8 @@ const IDLE_WAL_RATE = 1024;
 /** Without CPU utilization, the time outside planning and execution is only the model's guess. */
 const UNMEASURED_CPU_FACTOR = 1.25;
 const LARGEST_FACTOR = 100;
+/** Ratios closer than this say the same. */
+const LEAST_DIFFERENCE = 1.02;
 const VERDICTS: readonly MatchVerdict[] = ['poor', 'fair', 'good'];
 
 interface Finding {
@@ -69,12 +71,26 @@ interface Finding {
 /** Times are fitted, so they agree whether or not the model does the server's work. */
 const NO_BUFFERS: Finding = { verdict: 'fair', reason: 'the source has no counts of buffers' };
 
-export function matchOf(totals: ComparedTotals, overlap: number | null, otherDatabases = 0): Match {
-  const findings = [...ofOtherDatabases(otherDatabases), ...ofTotals(totals), ...ofTimes(overlap)]
+/** `ownTime` is the server's execution time per second for the statements of the scenario. */
+export function matchOf(
+  totals: ComparedTotals,
+  overlap: number | null,
+  otherDatabases = 0,
+  ownTime = 0,
+): Match {
+  const { executionTime, cpuUtilization } = totals;
+  const whole = executionTime ? ratioOf(executionTime) : LARGEST_FACTOR;
+  // Time that the scenario lacks must not cancel time that the model has too much of.
+  const own = executionTime && ownTime > 0 ? executionTime.model / ownTime : 1;
+  const findings = [
+    ...ofOtherDatabases(otherDatabases),
+    ...ofTotals(totals),
+    ...(own > whole * LEAST_DIFFERENCE ? ofOwnTime(own) : []),
+    ...ofTimes(overlap),
+  ]
     .filter(({ verdict }) => verdict !== 'good')
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
-  const { executionTime, cpuUtilization } = totals;
-  const ofTime = executionTime ? ratioOf(executionTime) : LARGEST_FACTOR;
+  const ofTime = Math.max(whole, own);
   const ofCpu = cpuUtilization ? ratioOf(cpuUtilization) : ofTime * UNMEASURED_CPU_FACTOR;
   return {
     verdict: findings[0]?.verdict ?? 'good',
@@ -92,13 +108,12 @@ export function ratioOf({ server, model }: Compared): number {
 }
 
 function ofTotals(totals: ComparedTotals): Finding[] {
-  return Object.entries(LIMITS).flatMap(([key, { name, good, fair }]): Finding[] => {
+  return Object.entries(LIMITS).flatMap(([key, { name, ...limits }]): Finding[] => {
     const compared = totals[key as keyof typeof LIMITS];
     if (compared === null) return key === 'buffers' ? [NO_BUFFERS] : [];
     const { server, model } = compared;
     if (key === 'walBytes' && Math.max(server, model) < IDLE_WAL_RATE) return [];
-    const ratio = ratioOf(compared);
-    const verdict = ratio <= good ? 'good' : ratio <= fair ? 'fair' : 'poor';
+    const verdict = verdictOf(ratioOf(compared), limits);
     const size = server > 0 ? `${formatPercent(model / server)} of the server's` : 'above zero';
     return [{ verdict, reason: `the model's ${name} is ${size}` }];
   });
@@ -113,10 +128,17 @@ function ofTimes(overlap: number | null): Finding[] {
   ];
 }
 
+function verdictOf(ratio: number, { good, fair }: { good: number; fair: number }): MatchVerdict {
+  return ratio <= good ? 'good' : ratio <= fair ? 'fair' : 'poor';
+}
+
+function ofOwnTime(ratio: number): Finding[] {
+  const reason = `the scenario's own statements take ${formatPercent(ratio)} of their real time`;
+  return [{ verdict: verdictOf(ratio, LIMITS.executionTime), reason }];
+}
+
 function ofOtherDatabases(share: number): Finding[] {
-  const { good, fair } = LIMITS.executionTime;
-  const ratio = 1 / (1 - share);
-  const verdict = ratio <= good ? 'good' : ratio <= fair ? 'fair' : 'poor';
+  const verdict = verdictOf(1 / (1 - share), LIMITS.executionTime);
   const reason = `databases that are not in the scenario have ${formatPercent(share)} of the time`;
   return [{ verdict, reason }];
 }

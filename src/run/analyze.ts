@@ -7,7 +7,7 @@ import { type Nanoseconds, SECOND } from '../kernel/index.ts';
 import type { StatementUsage } from '../postgres/protocol/statement.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { unscheduled } from '../scenario/offered-load.ts';
-import { readScripts } from '../scenario/scripts.ts';
+import { readScripts, withCosts } from '../scenario/scripts.ts';
 import type { Environment } from '../sql/script/pgbench/functions.ts';
 import type { Program } from '../sql/script/program.ts';
 import { fillIn } from '../sql/script/template.ts';
@@ -35,7 +35,7 @@ export function analyzeTransaction(
   };
   const clients = new Map([[group.name, alone]]);
   const workload = { ...scenario.workload, clients };
-  const once = new Once(parsed.program);
+  const once = new Once(withCosts(parsed.program, scenario.workload.fitted));
   const script: Script = {
     ...{ name: transaction, index: 0, writes: parsed.program.writes, statements: 1 },
     execution: (client) => once.by(client),

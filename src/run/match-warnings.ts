@@ -55,15 +55,15 @@ export function readWarnings({ measured }: Scenario, metrics: Metrics): Warning[
   const statements = [...measured.statements.values()];
   const sum = (figure: 'buffers' | 'reads') =>
     statements.reduce((all, each) => all + each.rate * (each[figure] ?? 0), 0);
-  const today = sum('reads') / sum('buffers');
+  const today = sum('reads') / sum('buffers') || 0;
   const reads = read(metrics).total('servers.<server>.buffers.reads');
   const share = reads / (reads + read(metrics).total('servers.<server>.buffers.hits'));
   return warnIf(
     share > Math.max(LEAST_READ_SHARE, MOST_READ_GROWTH * today),
     { code: 'unmeasured-reads', share },
-    `${formatPercent(share)} of the pages miss shared buffers, against ${formatPercent(today)} on ` +
-      'the measured server, whose counters do not show which pages repeat, so the reads can be ' +
-      'several times too high or too low; to be sure, import a server with as little memory',
+    `${formatPercent(share)} of the pages miss shared buffers, far more than were measured. ` +
+      'Hits do not show which pages repeat, so the reads can be several times too high or too ' +
+      'low; to be sure, import a server with as little memory',
   );
 }
 

@@ -129,10 +129,10 @@ export class Transients {
 }
 
 const NO_EARLIER_WAL =
-  '`start.steady` does not create the WAL written before the run, so crash recovery is too ' +
-  'short until a checkpoint that began during the run has completed';
+  'a start in the steady state does not create the WAL written before the run, so crash recovery ' +
+  'is too short until a checkpoint that began during the run has completed';
 const CLEAN_STANDBYS =
-  '`start.steady` applies to primaries only: standbys start with clean buffers, so their disk ' +
+  'only primaries start in the steady state: standbys start with clean buffers, so their disk ' +
   'load is too low until their first restartpoint';
 const NO_CREDITS = 'Set `start: {burst_credits: empty}` to measure what can be sustained';
 

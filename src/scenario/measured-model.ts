@@ -8,7 +8,7 @@ export interface Measurements {
   /** The primary's CPU utilization, and the cores that it refers to. */
   readonly cpuUtilization: number | null;
   readonly cores: number | null;
-  /** The share of the execution time that belongs to databases outside the scenario. */
+  /** The share of the primary's execution time that belongs to databases outside the scenario. */
   readonly otherDatabases: number;
   readonly totals: MeasuredTotals;
   /** By statement name. */

@@ -133,7 +133,7 @@ export function buildScripts(scenario: Scenario): Map<string, Script> {
 }
 
 /** Gives each statement the CPU costs that were fitted to it. */
-function withCosts(program: Program, fitted: FittedStatements | undefined): Program {
+export function withCosts(program: Program, fitted: FittedStatements | undefined): Program {
   if (fitted === undefined) return program;
   const commands = program.commands.map((command) => {
     if (command.kind !== 'statement') return command;

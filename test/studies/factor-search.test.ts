@@ -3,10 +3,10 @@ import { FactorSearch } from '../../src/studies/fit/search.ts';
 
 const RANGE = { least: 0.001, most: 1e6, tolerance: 1.06, elasticity: 0.8, leastElasticity: 0.05 };
 
-function fitted(figureAt, target, slack) {
+function fitted(figureAt, target, slack, rowsAt = (_factor) => 1) {
   const search = new FactorSearch(RANGE);
   for (let round = 0; round < 8 && !search.isDone; round++) {
-    search.observe(figureAt(search.factor) / target, slack / target);
+    search.observe(figureAt(search.factor) / target, slack / target, rowsAt(search.factor));
   }
   search.finish();
   return search.factor;
@@ -24,4 +24,10 @@ test('a figure within its slack keeps the factor 1', () => {
 
 test('a figure that a LIMIT caps gets no extreme factor for a buffer or two', () => {
   expect(fitted((factor) => Math.min(8, 5 + factor / 10), 9, 3)).toBe(1);
+});
+
+test('a factor does not trade the right rows for a few buffers', () => {
+  const rowsAt = (factor) => Math.min(1, Math.max(1 / 6, 2 * factor));
+  expect(fitted((factor) => 6 + 8 * rowsAt(factor), 7, 3)).toBeLessThan(1);
+  expect(fitted((factor) => 6 + 8 * rowsAt(factor), 7, 3, rowsAt)).toBe(1);
 });

@@ -29,10 +29,11 @@ const NOTABLE = 0.05;
 export function verificationText(verification: Verification, style: Style): string {
   const { verdict, reasons } = verification;
   const paint = { good: style.good, fair: style.doubtful, poor: style.bad }[verdict];
-  const because = reasons.length > 0 ? `, because ${reasons.join(', and ')}` : '';
-  const lead = `${VERDICTS[verdict]}${because}.`;
+  const isList = reasons.length > 1;
+  const because = isList ? ', because' : reasons[0] ? `, because ${reasons[0]}.` : '.';
+  const listed = isList ? reasons.map((reason) => `  - ${reason}`) : [];
   const paragraphs = [
-    wrap(lead, style.width).map(paint),
+    [...wrap(`${VERDICTS[verdict]}${because}`, style.width).map(paint), ...listed],
     table(totalRows(verification), style),
     statementLines(verification, style),
     notesOn(verification).flatMap((note) => wrap(note, style.width)),

@@ -71,7 +71,7 @@ function statementOf(given: StatementFile): MeasuredStatement {
 }
 
 function recordedMatch(
-  { totals, cpuUtilization, cores, otherDatabases }: Measurements,
+  { totals, cpuUtilization, cores, otherDatabases, statements }: Measurements,
   model: NonNullable<MeasuredFile['model']>,
 ): Match {
   const busy = model.busy_cores === undefined || cores === null ? null : model.busy_cores / cores;
@@ -82,7 +82,12 @@ function recordedMatch(
     walBytes: compared(totals.walBytes, model.wal_bytes ?? null),
     cpuUtilization: compared(cpuUtilization, busy),
   };
-  return matchOf(all, model.overlap ?? null, otherDatabases);
+  return matchOf(all, model.overlap ?? null, otherDatabases, timeRateOf(statements.values()));
+}
+
+/** The seconds for which the statements execute in each second. */
+export function timeRateOf(statements: Iterable<MeasuredStatement>): number {
+  return [...statements].reduce((sum, each) => sum + each.rate * (each.executionTime ?? 0), 0);
 }
 
 export function compared(server: number | null, model: number | null): Compared | null {

@@ -52,7 +52,7 @@ export const measured = section('measured', {
   ),
   other_databases: optional(
     fraction,
-    "the share of the server's execution time that went to databases which are not in the scenario",
+    "the share of the primary's execution time that went to databases which are not in the scenario",
   ),
   totals: optional(
     section('measured totals', { calls: optional(rate, 'the calls of all statements'), ...totals }),

@@ -20,6 +20,7 @@ interface Point {
   readonly error: number;
   /** The size of the error beyond the slack. */
   readonly excess: number;
+  readonly otherError: number;
 }
 
 /** Below this elasticity, the figure does not respond. */
@@ -44,15 +45,17 @@ export class FactorSearch {
 
   /**
    * Records the figure at `factor`, and moves on. The figure and its `slack`, a difference that the
-   * factor should not make up for, are given as ratios to the target.
+   * factor should not make up for, are given as ratios to the target. `otherRatio` is that of a
+   * second figure, which does not steer the search but counts in the choice of the best factor.
    */
-  observe(ratio: number, slack = 0): void {
+  observe(ratio: number, slack = 0, otherRatio = 1): void {
     if (this.isDone) return;
     const { factor, points, range } = this;
     const error = ln(Math.max(LEAST_RATIO, ratio));
     const nearest = Math.min(ratio + slack, Math.max(ratio - slack, 1));
     const excess = Math.abs(ln(Math.max(LEAST_RATIO, nearest)));
-    points.push({ factor, x: ln(factor), error, excess });
+    const otherError = Math.abs(ln(Math.max(LEAST_RATIO, otherRatio)));
+    points.push({ factor, x: ln(factor), error, excess, otherError });
     const x = excess === 0 || Math.abs(error) <= ln(range.tolerance) ? null : this.next();
     const next = x === null ? factor : Math.min(range.most, Math.max(range.least, exp(x)));
     this.factor = significant(next, 3);
@@ -62,8 +65,8 @@ export class FactorSearch {
   /** Settles on the best factor so far. */
   finish(): void {
     const { leastElasticity = LEAST_ELASTICITY } = this.range;
-    const cost = ({ x, excess }: Point) =>
-      excess + (x === 0 ? 0 : LEAST_GAIN + leastElasticity * Math.abs(x));
+    const cost = ({ x, excess, otherError }: Point) =>
+      excess + otherError + (x === 0 ? 0 : LEAST_GAIN + leastElasticity * Math.abs(x));
     this.factor = this.points.toSorted((a, b) => cost(a) - cost(b))[0]?.factor ?? 1;
     this.isDone = true;
   }

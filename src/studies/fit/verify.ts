@@ -3,7 +3,7 @@ import { toSeconds } from '../../kernel/time.ts';
 import { type Compared, type Match, matchOf } from '../../measure/match.ts';
 import { DEFAULT_COSTS } from '../../postgres/costs.ts';
 import type { MeasuredStatement, Measurements } from '../../scenario/measured-model.ts';
-import { compared } from '../../scenario/resolve/measured.ts';
+import { compared, timeRateOf } from '../../scenario/resolve/measured.ts';
 import type { Changes } from '../simulator.ts';
 import { type Call, callsOf, cpuOf, type Loaded } from './samples.ts';
 import type { Trials } from './trials.ts';
@@ -53,7 +53,7 @@ export async function verify(
   const all = measured.totals.executionTime ?? 0;
   const rare = [...measured.statements].filter(([key, own]) => {
     const calls = loaded.samples.get(key)?.calls ?? 0;
-    return calls === 0 || (calls < FEW_CALLS && timeRate(own) > LEAST_SHARE * all);
+    return calls === 0 || (calls < FEW_CALLS && timeRateOf([own]) > LEAST_SHARE * all);
   });
   const probe = await trials.probe(
     changes,
@@ -66,14 +66,10 @@ export async function verify(
 /** The share of the primary's execution time that belongs to the measured statements. */
 export function coveredShare({ totals, statements }: Measurements): number {
   const all = [...statements.values()];
-  const ofStandbys = all.reduce((sum, each) => sum + (each.server ? timeRate(each) : 0), 0);
-  const ofPrimary = all.reduce((sum, each) => sum + (each.server ? 0 : timeRate(each)), 0);
+  const ofStandbys = timeRateOf(all.filter(({ server }) => server !== null));
+  const ofPrimary = timeRateOf(all) - ofStandbys;
   const whole = (totals.executionTime ?? 0) - ofStandbys;
   return whole > ofPrimary ? ofPrimary / whole : 1;
-}
-
-function timeRate({ rate, executionTime }: MeasuredStatement): number {
-  return rate * (executionTime ?? 0);
 }
 
 function verificationOf(
@@ -108,13 +104,14 @@ function verificationOf(
   };
   const shared = entries.reduce((share, [key, own]) => {
     const inModel = (own.rate * (calls.get(key)?.execution ?? 0)) / execution || 0;
-    return share + Math.min(inModel, timeRate(own) / totals.executionTime!);
+    return share + Math.min(inModel, timeRateOf([own]) / totals.executionTime!);
   }, 0);
+  const overlap = totals.executionTime ? Math.min(1, shared) : null;
   const weight = ({ rate, executionTime: time }: ComparedStatement) =>
     rate * (time ? Math.max(time.server, time.model) : 1);
   const simulated = entries.reduce((n, [key]) => n + (loaded.samples.get(key)?.calls ?? 0), 0);
   return {
-    ...matchOf(all, totals.executionTime ? Math.min(1, shared) : null, measured.otherDatabases),
+    ...matchOf(all, overlap, measured.otherDatabases, timeRateOf(measured.statements.values())),
     calls: {
       server: entries.reduce((n, [, { rate }]) => n + rate, 0),
       model: simulated / loaded.seconds,

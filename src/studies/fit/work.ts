@@ -50,8 +50,8 @@ export async function fitWork(
       const sample = sumOf([samples.get(key), sampleOf(key)]);
       if (sample === undefined) continue;
       tried.set(`${key} ${search.factor}`, sample);
-      const { ratio, slack = 0 } = compareWork(trials, key, meanOf(sample));
-      search.observe(ratio, slack);
+      const { ratio, slack, byRows } = compareWork(trials, key, meanOf(sample));
+      search.observe(ratio, slack, byRows);
       errors.set(key, Math.abs(ratio - 1) * shareOf(key, statements));
     }
     open = [...searches].flatMap(([key, { isDone }]) => (isDone || !errors.has(key) ? [] : key));
@@ -79,7 +79,7 @@ function compareWork(
   trials: Trials,
   key: string,
   model: Sample,
-): { ratio: number; slack?: number } {
+): { ratio: number; slack?: number; byRows?: number } {
   if (!hasParameters(trials, key)) return { ratio: 1 };
   const { buffers, rows } = trials.measured.statements.get(key)!;
   const writes = isWrite(trials, key);
@@ -88,7 +88,11 @@ function compareWork(
   if (buffers === null || (writes && model.rows > 0 && Math.max(model.rows, rows ?? 0) > 1.5))
     return { ratio: byRows };
   const target = Math.max(1, buffers);
-  return { ratio: model.buffers / target, slack: slack / target };
+  return {
+    ratio: model.buffers / target,
+    slack: slack / target,
+    byRows: (model.rows + 1) / ((rows ?? model.rows) + 1) || 1,
+  };
 }
 
 /** A statement's share of the buffers or of the time, whichever is larger. */

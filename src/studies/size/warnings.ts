@@ -185,7 +185,7 @@ function runWarnings({ current }: Plan, result: RunResult): Warning[] {
     ...warnIf(
       added.length < result.warnings.length,
       { code: 'scenario-warnings' },
-      'the scenario’s own warnings apply to the written scenario too; `pgherd check` lists them',
+      'the scenario’s own warnings apply to every candidate too; `pgherd check` lists them',
     ),
   ];
 }

@@ -23,6 +23,8 @@ export interface Age extends Amount {
 }
 
 export const CLOCKS = /^(now|(transaction|statement|clock)_timestamp)$/;
+/** The function that converts seconds since 1970 to a time. */
+export const EPOCH = 'to_timestamp';
 
 const DAY = 86_400;
 /** Seconds by the first letters of a unit's name. */
@@ -96,6 +98,14 @@ function parameterOf(node: Node | undefined): number | undefined {
 /** The text of a string constant, which may be cast. */
 export function textOf(node: Node | undefined): string | undefined {
   return nodeAs(nodeAs(node, 'TypeCast')?.arg ?? node, 'A_Const')?.sval?.sval;
+}
+
+/** Returns the seconds in a call such as `to_timestamp(1700000000)`. */
+export function epochIn(node: Node | undefined): number | undefined {
+  const { funcname, args = [] } = nodeAs(node, 'FuncCall') ?? {};
+  if (namesOf(funcname).at(-1) !== EPOCH || args.length !== 1) return undefined;
+  const { ival, fval } = nodeAs(args[0], 'A_Const') ?? {};
+  return ival ? (ival.ival ?? 0) : fval && Number(fval.fval);
 }
 
 /** Converts `days` or `15 minutes` to seconds. */

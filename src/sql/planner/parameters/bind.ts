@@ -372,6 +372,10 @@ class Binder {
   private valueOf({ use, type, draw }: Parameter, n: number): string | null {
     const { met, role, isIndirect } = use ?? {};
     const own = met && this.types.get(met.column.type);
+    if (use?.isEpoch && own?.category === 'D') {
+      const { first, step } = clockOf(this.contents, met);
+      return String(Math.round(first + (n - 1) * step));
+    }
     // Text that is cast to the column's type, as in CAST($1::text AS state).
     if (type.category === 'S' && own?.category === 'E')
       return nthValue(own, n, draw.clock ?? NO_CLOCK);

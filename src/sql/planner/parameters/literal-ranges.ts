@@ -7,7 +7,7 @@ import { ASSUMED_TIME_SPAN, secondsOf } from '../../compile/scans/timestamps.ts'
 import { WHOLE_NUMBER } from '../../compile/tables/statistics.ts';
 import { findNodes, namesOf } from '../../parse/parser.ts';
 import type { PlanningSession } from '../session.ts';
-import { readsClock, textOf } from './ages.ts';
+import { epochIn, readsClock, textOf } from './ages.ts';
 import { type Contents, clockOf, columnFactsOf, countOf, isSame, nameOf } from './columns.ts';
 import { histogram } from './statistics.ts';
 import type { Comparison } from './uses.ts';
@@ -38,6 +38,11 @@ export async function literalHistograms(
     const type = await describeType(session, met.column.type);
     const usual = clockOf(contents, met);
     const clock = isTime ? clockFor(own, isClosed, usual, countOf(contents, met)) : usual;
+    if (clock === null && isClosed && own.every(isConstant)) {
+      notes.push(
+        `${nameOf(met)} has no histogram, so the size of its range is the planner's guess`,
+      );
+    }
     if (clock === null || (!isTime && type.category !== 'N')) continue;
     commands.push(...histogram(met, contents, type, clock));
     const year = clock === usual ? 'the last year' : 'a year or more around this range';
@@ -45,6 +50,10 @@ export async function literalHistograms(
     notes.push(`${nameOf(met)} has no histogram and is taken to span ${span}`);
   }
   return { commands, notes };
+}
+
+function isConstant({ value }: Comparison): boolean {
+  return findNodes(value, 'ColumnRef').length === 0;
 }
 
 /**
@@ -60,7 +69,9 @@ function clockFor(
   const isPast = ({ value }: Comparison) =>
     readsClock(value) && findNodes(value, 'A_Expr').some(({ name }) => namesOf(name)[0] === '-');
   if (bounds.some(isPast)) return usual;
-  const times = bounds.map(({ value }) => secondsOf(textOf(value) ?? '')).filter(Number.isFinite);
+  const times = bounds
+    .map(({ value }) => epochIn(value) ?? secondsOf(textOf(value) ?? ''))
+    .filter(Number.isFinite);
   if (times.length === 0) return null;
   const [low, high] = [Math.min(...times), Math.max(...times)];
   if (low >= usual.first && high <= usual.first + ASSUMED_TIME_SPAN) return usual;

@@ -13,7 +13,7 @@ import {
   type RangeVar,
   type SelectStmt,
 } from '../../parse/parser.ts';
-import { type Age, amountIn, CLOCKS, isDate, readsClock } from './ages.ts';
+import { type Age, amountIn, CLOCKS, EPOCH, isDate, readsClock } from './ages.ts';
 
 /** A table in a FROM list, or the target of a change. */
 export interface Source {
@@ -47,6 +47,8 @@ export interface Context {
   readonly met?: Met | undefined;
   /** A cast or a function stands between the parameter and the column. */
   readonly isIndirect?: boolean;
+  /** The parameter gives a time as seconds since 1970: `to_timestamp($1)`. */
+  readonly isEpoch?: boolean;
   /** The parameter is a whole array of keys: `= ANY($1)`, `unnest($1)`. */
   readonly isArray?: boolean;
   /** The parameter is an element of `ARRAY[...]`, where Postgres takes it for text. */
@@ -389,7 +391,8 @@ class UseFinder {
       else if (name === 'concat') this.visit(argument, scope, textIn(context));
       else if (name === 'like_escape') this.visit(argument, scope, context);
       else if (args.length === 1 || isSearch || name === 'string_to_array' || isSought(place)) {
-        this.visit(argument, scope, { role: context.role, met: context.met, isIndirect: true });
+        const { role, met } = context;
+        this.visit(argument, scope, { role, met, isIndirect: true, isEpoch: name === EPOCH });
       } else this.visit(argument, scope, FREE);
     });
     this.visit(Object.values(rest), scope, FREE);
