@@ -36,7 +36,7 @@ export interface ErrorRange {
 
 /**
  * The error factor of a scenario that matches exactly, at a load other than the measured one. It is
- * rounded up from the one blind capacity in reports/fidelity.md, which was 1.44 times too low.
+ * rounded up from the worst capacity of the imported applications in reports/fidelity.md.
  */
 export const EXTRAPOLATION_FACTOR = 1.5;
 
