@@ -1,6 +1,7 @@
 /** Reads, without writing anything, whether a server can be calibrated. */
-import { isServerUrl } from '../import/live/connection.ts';
-import { CalibrationError, Session } from './session.ts';
+import { isConnectionString } from '../platform/connect/connection-string.ts';
+import { explicitParameters } from '../platform/connect/parameters.ts';
+import { CalibrationError, rethrowForCalibration, Session } from './session.ts';
 
 const OLDEST_VERSION = 12;
 /** The calibration takes at most half of the free connection slots, and at most this many. */
@@ -54,11 +55,18 @@ SELECT pg_backend_pid() AS pid,
   (SELECT count(*) FROM pg_stat_activity WHERE state = 'active'
     AND backend_type = 'client backend' AND pid <> pg_backend_pid())::int AS active`;
 
-/** Whether a URL names its host and database, so that no default or PGHOST picks the target. */
+/**
+ * Whether a connection string or its service names the hosts and the database, so that no default
+ * or PGHOST picks the target.
+ */
 export function isExplicitUrl(url: string): boolean {
-  const parts = /^[^/]*\/\/(?:[^/?]*@)?([^/?:]*)[^/?]*\/[^?]+(\?.*)?$/.exec(url);
-  if (!isServerUrl(url) || parts === null) return false;
-  return parts[1] !== '' || Boolean(new URLSearchParams(parts[2]).get('host'));
+  if (!isConnectionString(url)) return false;
+  try {
+    const { host, hostaddr, dbname } = explicitParameters(url);
+    return Boolean(dbname) && !(hostaddr || host || '').split(',').includes('');
+  } catch (error) {
+    return rethrowForCalibration(error);
+  }
 }
 
 /** Describes the server. Throws `CalibrationError` if it is unsafe or impossible to calibrate. */

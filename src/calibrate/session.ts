@@ -1,10 +1,16 @@
 /** A connection to the server that is calibrated, with timing by the server's own clock. */
 import type { Client, QueryConfig } from 'pg';
-import { labelOf, openClient } from '../import/live/connection.ts';
 import { withoutPasswords } from '../import/secrets.ts';
+import { type Connected, connect } from '../platform/connect/connect.ts';
+import { ConnectError } from '../platform/connect/errors.ts';
 
 /** The calibration cannot go on. The message gives the cause and the fix. */
 export class CalibrationError extends Error {}
+
+/** Throws an error of connecting as a `CalibrationError`, and any other as it is. */
+export function rethrowForCalibration(error: unknown): never {
+  throw error instanceof ConnectError ? new CalibrationError(error.message) : error;
+}
 
 /** The server's clock in microseconds, as an SQL expression. */
 export const CLOCK = '(extract(epoch FROM clock_timestamp()) * 1e6)::int8 AS at';
@@ -22,21 +28,27 @@ const NEVER_SET = new Int32Array(new SharedArrayBuffer(4));
 
 export class Session {
   readonly client: Client;
+  /** `host:port/database`, for messages. */
+  readonly label: string;
   /** Microseconds from the client's last login message until the backend was ready. */
   readonly loginMicroseconds: number;
   /** Whether the client sent only the startup packet, so that the login includes the fork. */
   readonly loginIncludesFork: boolean;
 
-  private constructor(client: Client, loginMicroseconds: number, loginIncludesFork: boolean) {
+  private constructor(
+    { client, label }: Connected,
+    loginMicroseconds: number,
+    loginIncludesFork: boolean,
+  ) {
     this.client = client;
+    this.label = label;
     this.loginMicroseconds = loginMicroseconds;
     this.loginIncludesFork = loginIncludesFork;
   }
 
   static async open(url: string): Promise<Session> {
     const sent: number[] = [];
-    const config = { application_name: 'pgherd calibrate', pipeline: true };
-    const client = await openClient(url, config, ({ connection }) => {
+    const beforeConnect = ({ connection }: Client) => {
       sent.length = 0;
       for (const step of LOGIN_STEPS) {
         const send = Reflect.get(connection, step) as (...values: unknown[]) => void;
@@ -45,13 +57,11 @@ export class Session {
           send.apply(connection, values);
         });
       }
-    });
+    };
+    const options = { name: 'pgherd calibrate', pipeline: true, beforeConnect };
+    const connected = await connect(url, options).catch(rethrowForCalibration);
     const login = 1000 * (performance.now() - sent.at(-1)!);
-    return new Session(client, login, sent.length === 1 && !client.ssl);
-  }
-
-  get label(): string {
-    return labelOf(this.client);
+    return new Session(connected, login, sent.length === 1 && !connected.client.ssl);
   }
 
   async query<Result = Row>(statement: Statement): Promise<Result[]> {

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { withoutPasswords } from '../import/secrets.ts';
 import { ROOT } from '../platform/assets.ts';
 import { interruptedBySignal } from '../platform/interrupt.ts';
 import type { Model } from '../workers/model.ts';
 import { threadAhead, threadExecutor } from '../workers/threads.ts';
+import { passwordMask } from './argument-passwords.ts';
 import { commandLine } from './commands/replay.ts';
 import { EXIT } from './exit.ts';
 import type { Io } from './io.ts';
@@ -39,10 +39,11 @@ export async function runProcess(model: Model, worker: URL): Promise<void> {
   } catch (error) {
     process.exitCode = EXIT.programFault;
     const story = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    const words = commandLine(process.argv.slice(2).map(withoutPasswords));
+    const mask = passwordMask(process.argv.slice(2));
+    const words = commandLine(process.argv.slice(2).map(mask));
     io.stderr.write(
       `pgherd ${version}: internal error outside the simulation\n  to reproduce: pgherd ` +
-        `${words}\n${story}\n`,
+        `${words}\n${mask(story)}\n`,
     );
   }
 }

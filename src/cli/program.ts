@@ -1,6 +1,6 @@
 import { Command, CommanderError, Option } from 'commander';
-import { withoutPasswords } from '../import/secrets.ts';
 import { QueueError } from '../workers/queue/errors.ts';
+import { maskedOutput } from './argument-passwords.ts';
 import { type AtOptions, atCommand } from './commands/at.ts';
 import { addCalibrate } from './commands/calibrate.ts';
 import { addCapacity } from './commands/capacity.ts';
@@ -98,7 +98,8 @@ Examples:
   $ pgherd new my.yaml --from fan-out               copy a bundled scenario`;
 
 /** Parses the command-line arguments, runs the command and returns its exit status. */
-export async function runProgram(words: readonly string[], io: Io): Promise<ExitStatus> {
+export async function runProgram(words: readonly string[], given: Io): Promise<ExitStatus> {
+  const io = { ...given, stderr: maskedOutput(given.stderr, words) };
   let status: ExitStatus = EXIT.held;
   const program = programFor(io, (outcome) => {
     status = outcome;
@@ -127,7 +128,7 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
     .configureOutput({
       writeOut: (text) => io.stdout.write(text),
       writeErr: (text) => io.stderr.write(text),
-      outputError: (text, write) => write(withoutPasswords(text).replace(/^error: /, 'pgherd: ')),
+      outputError: (text, write) => write(text.replace(/^error: /, 'pgherd: ')),
       getOutHelpWidth: () => Math.min(100, io.stdout.columns || 100),
     });
   addRun(program, io, finish);

@@ -72,7 +72,9 @@ test.each([
   ['postgres://me:secret@:5432/scratch', false],
   ['postgres://me@db.example', false],
   ['postgres://me@db.example/', false],
-  ['host=db.example dbname=scratch', false],
+  ['host=db.example dbname=scratch', true],
+  ['host=db.example, dbname=scratch', false],
+  ['dbname=scratch', false],
 ])('%s names its host and database: %s', (url, expected) => {
   expect(isExplicitUrl(url)).toBe(expected);
 });

@@ -62,7 +62,8 @@ export class RealPostgres {
   readonly port: number;
   /** The core that the server's processes are pinned to; null for any. */
   private readonly core: number | null;
-  private readonly binaries = findBinaries();
+  /** The directory of PostgreSQL's programs. */
+  readonly binaries = findBinaries();
   private readonly account = serverAccount();
   private readonly folder = mkdtempSync(join(tmpdir(), 'pgherd-postgres-'));
   private readonly data = join(this.folder, 'data');
@@ -181,8 +182,8 @@ export class RealPostgres {
   private boot(settings: Readonly<Record<string, string>>, createData: () => void): void {
     try {
       createData();
-      const own = { port: this.port, listen_addresses: '127.0.0.1', unix_socket_directories: '' };
-      const lines = Object.entries({ ...settings, ...own }).map(
+      const own = { port: this.port, listen_addresses: '127.0.0.1' };
+      const lines = Object.entries({ unix_socket_directories: '', ...settings, ...own }).map(
         ([name, value]) => `${name} = '${value}'\n`,
       );
       appendFileSync(join(this.data, 'postgresql.conf'), lines.join(''));

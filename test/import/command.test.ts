@@ -102,7 +102,7 @@ describe('pgherd import', () => {
     [work.write('typo.conf', "work_mem = 8MB\nport = 1\nfsync = 'on\n"), 'typo.conf:3:'],
     [work.path('missing.sql'), 'no such file'],
     ['mysql://app:secret@127.0.0.1/shop', 'postgres://USER'],
-    ['host=127.0.0.1 password=secret', 'postgres://USER'],
+    ['hots=127.0.0.1 password=secret', 'postgres://USER'],
     ['postgres://app:secret/x@127.0.0.1/shop', 'percent-encode'],
     ['--url=postgres://app:secret@127.0.0.1/shop', 'unknown option'],
   ])('refuses bad source %# and writes nothing', async (source, message) => {

@@ -112,7 +112,6 @@ describe('no code branches on the wording of a message', () => {
   const FOREIGN = [
     'src/sql/planner/schema/', // Postgres
     'src/sql/planner/parameters/infer-types.ts', // Postgres
-    'src/import/live/connection.ts', // node-postgres
     'src/scenario/schema/issues.ts', // zod
     'src/cli/exports.ts', // V8
   ];

@@ -5,7 +5,6 @@ import { renderPlan, renderProfile, renderReport } from '../../calibrate/render.
 import { scratchName } from '../../calibrate/scratch.ts';
 import { CalibrationError } from '../../calibrate/session.ts';
 import { isServerUrl } from '../../import/live/connection.ts';
-import { ImportError } from '../../import/reader.ts';
 import { printable } from '../../import/secrets.ts';
 import { read } from '../../measure/reading.ts';
 import { extendGrace } from '../../platform/interrupt.ts';
@@ -33,7 +32,7 @@ export async function calibrateCommand(
     return EXIT.held;
   } catch (error) {
     if ((error as Error).name === 'AbortError') return EXIT.interrupted;
-    if (!(error instanceof CalibrationError || error instanceof ImportError)) throw error;
+    if (!(error instanceof CalibrationError)) throw error;
     io.stderr.write(`pgherd: ${printable(error.message)}\n`);
     return io.interrupted.aborted ? EXIT.interrupted : EXIT.badInput;
   }

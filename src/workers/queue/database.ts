@@ -1,9 +1,10 @@
 /** One connection to the queue's database, which is opened again after a failure. */
 import type { Socket } from 'node:net';
 import type { Client, DatabaseError } from 'pg';
-import { ConnectionError, isServerUrl, labelOf, openClient } from '../../import/live/connection.ts';
-import { ImportError } from '../../import/reader.ts';
 import { printable, withoutPasswords } from '../../import/secrets.ts';
+import { connect } from '../../platform/connect/connect.ts';
+import { isConnectionString } from '../../platform/connect/connection-string.ts';
+import { ConnectError, ServerUnavailable } from '../../platform/connect/errors.ts';
 import { QueueError, QueueUnavailable } from './errors.ts';
 
 /**
@@ -21,6 +22,8 @@ const FIXES: Readonly<Record<string, string>> = {
     'the first role to use the queue needs CREATE on the database, and others must be members ' +
     'of that role',
   '25006': 'connect to the primary, as a role that may write',
+  // pg-boss calls gen_random_uuid().
+  '42883': 'the queue needs PostgreSQL 13 or later',
   '42P01': 'the queue was removed; start the command again',
   '3F000': 'the queue was removed; start the command again',
 };
@@ -37,7 +40,7 @@ export class Database {
   private failure: QueueError | null = null;
 
   constructor(url: string) {
-    if (!isServerUrl(url)) {
+    if (!isConnectionString(url)) {
       throw new QueueError('--queue needs a URL of the form postgres://USER@HOST:PORT/DATABASE');
     }
     this.url = url;
@@ -96,17 +99,14 @@ export class Database {
   }
 
   private async connect(): Promise<void> {
-    const client = await openClient(this.url, {
-      application_name: 'pgherd queue',
-      keepAlive: true,
-    }).catch((error: unknown) => {
-      if (!(error instanceof ImportError)) throw error;
-      const Kind = error instanceof ConnectionError ? QueueUnavailable : QueueError;
-      throw new Kind(`--queue: ${error.message}`);
+    const { client, label } = await connect(this.url, { name: 'pgherd queue' }).catch((error) => {
+      if (!(error instanceof ConnectError)) throw error;
+      const Kind = error instanceof ServerUnavailable ? QueueUnavailable : QueueError;
+      throw new Kind(`--queue: ${printable(error.message)}`);
     });
     this.client = client;
     this.connectedAt = performance.now();
-    this.label = labelOf(client);
+    this.label = label;
     client.on('notification', ({ channel, payload = '' }) => {
       this.listeners.get(channel)?.(payload);
     });
