@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Causes } from '../../components/outage-causes.ts';
-import { withoutPasswords } from '../../import/secrets.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/statistics/summary.ts';
 import { reportAssets } from '../../platform/assets.ts';
@@ -141,12 +140,9 @@ function outputsOf(
   return [...reports, ...exportFiles(options), ...histories];
 }
 
-/** Prints errors about bad input, which may quote a database URL given in the wrong place. */
+/** Prints errors about bad input. */
 export function refuse(messages: readonly string[], io: Io): ExitStatus {
-  for (const message of messages) {
-    const shown = message.replace(/postgres(?:ql)?:\/\/\S+/gi, (url) => withoutPasswords(url));
-    io.stderr.write(`${shown}\n`);
-  }
+  for (const message of messages) io.stderr.write(`${message}\n`);
   return EXIT.badInput;
 }
 

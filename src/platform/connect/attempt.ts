@@ -147,7 +147,8 @@ function failureOf(
   if (step === 'sslconnect' || error.code?.startsWith('ERR_SSL_')) {
     if (error.code === undefined) return { why, next: 'encryption' };
     const cause = (error as { reason?: string }).reason ?? why;
-    return { why: `TLS failed: ${cause}; check the ssl parameters`, next: 'encryption' };
+    const next = step === 'sslconnect' ? 'encryption' : 'nothing';
+    return { why: `TLS failed: ${cause}; check the ssl parameters`, next };
   }
   return { why, next: isFromServer && step !== 'authenticationOk' ? 'encryption' : 'nothing' };
 }

@@ -84,7 +84,7 @@ export const FORMS = [
   [`${HOLDER}&sslkey=DIR/locked.key&sslpassword=hush`, 'sslpassword'],
   [`${HOLDER}&sslkey=DIR/open.key`, 'chmod 600'],
   [HOLDER, 'has no key'],
-  [`${URL}?sslcert=DIR/other.crt&sslkey=DIR/other.key`],
+  [`${URL}?sslcert=DIR/other.crt&sslkey=DIR/other.key`, 'TLS failed'],
   [`${URL}?sslmode=require&${CA}&sslcrl=DIR/empty.crl`],
   [`PGSSLCRL=DIR/lists/revoked.crl|${URL}?sslmode=require&${CA}`, 'revoked'],
   [`${URL}?sslmode=require&${CA}&sslcrldir=DIR/lists`, 'revoked'],
