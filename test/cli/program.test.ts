@@ -9,8 +9,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runProgram } from '../../src/cli/program.ts';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { passwordMask } from '../../src/cli/argument-passwords.ts';
+import { programFor, runProgram } from '../../src/cli/program.ts';
+import { freePort } from '../helpers/real-postgres.ts';
 import { Recorder, type StubIo, stubIo } from './stub.ts';
 
 let folder = '';
@@ -348,4 +350,85 @@ describe('the small commands', () => {
       expect(out.split('\n').every((line) => line.length <= 100)).toBe(true);
     }
   });
+});
+
+const closedPort = await freePort();
+
+describe('a password in an argument', () => {
+  const AT = `127.0.0.1:${closedPort}`;
+  const MISTYPED = [
+    `postgres://app:Hush@${AT}/shop`,
+    `postgres:/app:Hush@${AT}/shop`,
+    `postgres//app:Hush@${AT}/shop`,
+    `postgres:app:Hush@${AT}/shop`,
+    `app:Hush@${AT}/shop`,
+    `app:Hush//Hush@${AT}/shop`,
+    `postgres://app:Hush@Hush/Hush@${AT}/shop`,
+    `postgres://app:Hush${AT}/shop`,
+    `postgress://app:Hush'Hush "Hush=Hush,Hush.Hush@${AT}/shop`,
+    `jdbc:postgresql://${AT}/shop?user=app&password=Hush&Hush`,
+    `postgres://${AT}/shop&password=Hush`,
+    `postgres://${AT}?password=Hush@Hush`,
+    `postgres://${AT}/shop?password=Hush&Hush=Hush`,
+    'host=127.0.0.1 password=Hush Hush',
+    'host=127.0.0.1 user= password=Hush',
+    'Host=127.0.0.1;Pwd=Hush',
+  ];
+
+  beforeAll(() => {
+    for (const name of Object.keys(process.env)) {
+      if (name.startsWith('PG')) vi.stubEnv(name, undefined);
+    }
+    vi.stubEnv('HOME', import.meta.dirname).stubEnv('PGHOST', '127.0.0.1');
+    vi.stubEnv('PGPORT', `${closedPort}`);
+  });
+
+  afterAll(() => vi.unstubAllEnvs());
+
+  /** These would take the argument as the name of a file to create, or wait for a signal. */
+  const NOT_RUN = ['new', 'worker'];
+  const COMMANDS = programFor(stubIo(), () => {})
+    .commands.map((command) => command.name())
+    .filter((name) => !NOT_RUN.includes(name));
+
+  it.each([
+    'URL',
+    ...COMMANDS.map((name) => `${name} URL`),
+    'at URL 1s',
+    'at alpha URL',
+    'compare alpha URL',
+    'calibrate URL --dry-run',
+    'new --from URL',
+    'worker --queue URL',
+    'worker --queue=URL',
+    'worker URL --queue URL',
+    'run alpha URL',
+    'run alpha --queu=URL',
+    'run alpha -qURL',
+    'run alpha --seeds URL',
+    'run alpha --variant URL',
+  ])('pgherd %s shows no password', async (line) => {
+    const isThorough = /^(?:run|import|worker --queue) URL|--queu=/.test(line);
+    for (const url of isThorough ? MISTYPED : [MISTYPED[1], MISTYPED.at(-2)]) {
+      const io = stubIo();
+      await runProgram(
+        line.split(' ').map((word) => word.replace('URL', url)),
+        io,
+      );
+      expect(io.stderr.text + io.stdout.text).not.toBe('');
+      expect.soft(io.stderr.text + io.stdout.text, url).not.toMatch(/hush/i);
+    }
+  });
+
+  it('a password that is a common word is masked only in its place', () => {
+    const url = 'postgres://postgres:postgres@db:5432/postgres';
+    expect(passwordMask([url])(`${url}: postgres`)).toBe(
+      'postgres://postgres:********@db:5432/postgres: postgres',
+    );
+  });
+
+  it.each(['postgres://app@db:5432/shop', 'postgres://db:5432,[::1]:5433/shop', 'C:\\a.yaml'])(
+    '%s has no password to mask',
+    (word) => expect(passwordMask([word])(word)).toBe(word),
+  );
 });
