@@ -1,4 +1,4 @@
-/** Enforces `require_auth` and `channel_binding`, which `pg` does not, as libpq's fe-auth.c does. */
+/** Enforces `require_auth` and `channel_binding`, which `pg` does not (see fe-auth.c). */
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Connection } from 'pg';
@@ -52,7 +52,7 @@ export function guardLogin(connection: Connection, parameters: Parameters): void
       return 'the server did not agree to direct TLS; use sslnegotiation=postgres';
     }
     if (!allowed.includes(method)) {
-      return `the server's authentication is "${method}", which require_auth forbids; see pg_hba.conf`;
+      return `the server chose "${method}", which require_auth forbids; see pg_hba.conf`;
     }
     if (isEnd && method === SCRAM && !isServerProven) {
       return 'the server ended SCRAM without proving its identity; check the host';

@@ -49,7 +49,7 @@ function unknownParameter(name: string, text: string): ConnectError {
   const mayBeSecret = !/^\w+$/.test(name) || new RegExp(`password.*${name}`, 'is').test(text);
   return invalid(
     mayBeSecret
-      ? 'has a parameter that libpq does not know; check the names, and quote or encode the password'
+      ? 'has a parameter that libpq does not know; check the names, and quote the password'
       : `"${name}" is not a parameter of libpq; correct or remove it`,
   );
 }
