@@ -43,8 +43,10 @@ export function applyHardware(draft: Draft, { instance, cores, memory }: GivenHa
   if (Object.keys(given).length === 0) return;
   const names = draft.keys(['servers']).map((name) => draft.get(['servers', name, 'hardware']));
   for (const name of new Set(names.flatMap((each) => (each ? String(each) : [])))) {
-    const before = instance === undefined ? (draft.get(['hardware', name]) as DraftMap) : {};
-    draft.set(['hardware', name], { ...before, ...given });
+    const before = draft.get(['hardware', name]) as DraftMap;
+    // The storage of an RDS instance is known, and does not depend on its class.
+    const disk = 'instance' in before && 'disk' in before ? { disk: before['disk'] } : {};
+    draft.set(['hardware', name], { ...(instance === undefined ? before : disk), ...given });
   }
 }
 

@@ -102,6 +102,7 @@ async function readSources(request: ImportRequest): Promise<Draft> {
     for (const [index, file] of request.files.entries()) {
       if (readers[index] === reader) await reader.read(file, draft);
     }
+    reader.finish?.(draft);
   }
   try {
     if (request.urls.length > 0) await readServers(request.urls, draft, request);

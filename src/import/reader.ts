@@ -17,6 +17,8 @@ export interface Reader {
   recognizes(file: SourceFile): boolean;
   /** Adds the file's content and notes to the draft. Throws `ImportError` on bad input. */
   read(file: SourceFile, draft: Draft): void | Promise<void>;
+  /** Runs after the last file of this kind, for files that complete each other. */
+  finish?(draft: Draft): void;
 }
 
 /** Bad input. The command prints the message, writes nothing and exits with status 2. */

@@ -4,6 +4,7 @@ import { settingsTableReader, settingsTextReader } from './settings-readers.ts';
 import { statementsReader } from './statements/reader.ts';
 import { TOPOLOGY_READERS } from './topology/readers.ts';
 import { standbySignalReader } from './topology/standbys.ts';
+import { rejectUnsupported } from './topology/unsupported.ts';
 
 /**
  * All file readers. The first one that recognizes a file reads it, and files are read in the order
@@ -22,6 +23,7 @@ export const READERS: readonly Reader[] = [
 export function readerFor(file: SourceFile): Reader {
   if (standbySignalReader.recognizes(file)) return standbySignalReader;
   if (file.text.trim() === '') throw new ImportError(file.name, 'is empty');
+  if (!TOPOLOGY_READERS.some((each) => each.recognizes(file))) rejectUnsupported(file);
   const reader = READERS.find((each) => each.recognizes(file));
   if (reader !== undefined) return reader;
   const kinds = READERS.map(({ kind }) => kind).join('; ');

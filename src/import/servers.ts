@@ -12,7 +12,7 @@ import { MARKS } from './notes.ts';
 export const PRIMARY = 'pg1';
 
 const ZONES = ['a', 'b', 'c'];
-const MANAGERS = ['patroni', 'cloudnative_pg', 'pg_auto_failover'];
+const MANAGERS = ['patroni', 'cloudnative_pg', 'pg_auto_failover', 'rds', 'aurora'];
 
 /** `busyCores` is the mean number of statements that were executing on the real server. */
 export function completeServers(

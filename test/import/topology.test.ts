@@ -111,9 +111,11 @@ const readerOf = (text: string) =>
 /** Imports the texts, and checks that no secret is kept and that the scenario commits. */
 function imported(...texts: string[]) {
   const draft = new Draft();
-  for (const reader of TOPOLOGY_READERS)
+  for (const reader of TOPOLOGY_READERS) {
     for (const text of texts.filter((each) => readerOf(each) === reader))
       void reader.read({ name: 'file', text }, draft);
+    reader.finish?.(draft);
+  }
   completeTopology(draft);
   completeServers(draft, completeSettings(draft), 0);
   const app = { rate: '20/s', connect: draft.connect ?? draft.keys(['servers'])[0] };
@@ -191,8 +193,9 @@ describe('haproxy.cfg', () => {
 test('a CloudNativePG manifest gives instances, resources and settings', () => {
   const { scenario, upstreams, machineOf, settings } = imported(MANIFEST);
   expect(upstreams).toEqual({ 'shop-1': null, 'shop-2': 'shop-1', 'shop-3': 'shop-1' });
+  // The CPU is only requested, so the cores are guessed.
   expect(machineOf('shop-1')).toMatchObject({
-    ...{ cores: 2, memoryBytes: 4 * GB, disk: { sizeBytes: 100 * GB } },
+    ...{ cores: 4, memoryBytes: 4 * GB, disk: { sizeBytes: 100 * GB } },
   });
   expect(scenario.brain).toMatchObject({
     ...{ settings: { failoverDelay: 5 * S }, synchronous: { number: 2 } },

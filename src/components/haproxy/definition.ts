@@ -313,7 +313,7 @@ function start(
     servers: {
       primary: primaries.map((each) => line(each, !managed || isPrimary(each))),
       replica: replicas.map((each) => ({
-        ...line(each, !managed || !isPrimary(each)),
+        ...line(each, !managed || !isPrimary(each) || forReplicas.path === '/health'),
         check: apis?.get(each.server.name)?.answersTo(forReplicas) ?? null,
       })),
     },

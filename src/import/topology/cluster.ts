@@ -6,6 +6,8 @@ import type { StoreName } from '../../components/stores/catalog.ts';
 import { counted } from '../../kernel/format.ts';
 import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
 import { listOf } from '../notes.ts';
+import { PRIMARY } from '../servers.ts';
+import { routeWithoutRoleCheck } from './haproxy-roles.ts';
 
 /** A Patroni member, with the tags that differ from their defaults. */
 export interface Member {
@@ -24,6 +26,15 @@ export interface ProxiedServer {
 
 export interface Hints {
   readonly members: Member[];
+  /** The server that each container name or host name stands for. */
+  readonly aliases: Map<string, string>;
+  /** A PgBouncer without an ini file. Without `upstream`, it connects as clients would. */
+  pooler?: {
+    readonly source: string;
+    readonly instances: number;
+    readonly settings: DraftMap;
+    readonly upstream?: { readonly host: string; readonly port: string };
+  };
   proxy?: {
     readonly source: string;
     readonly servers: readonly ProxiedServer[];
@@ -32,6 +43,8 @@ export interface Hints {
     readonly serverPorts: readonly string[];
     /** Whether the health checks go to Patroni's REST API. */
     readonly checksPatroni: boolean;
+    /** The servers of the clients' proxy if its checks ignore their role; otherwise null. */
+    readonly unchecked: readonly string[] | null;
   };
   /** Patroni's DCS. `containers` names its members, if a Compose file runs them. */
   dcs?: {
@@ -46,14 +59,21 @@ export interface Hints {
 const HINTS = new WeakMap<Draft, Hints>();
 
 export function hintsOf(draft: Draft): Hints {
-  const hints = HINTS.get(draft) ?? { members: [] };
+  const hints = HINTS.get(draft) ?? { members: [], aliases: new Map() };
   HINTS.set(draft, hints);
   return hints;
 }
 
 /** The section of the HA manager that the draft already has, if any. */
 export function managerOf(draft: Draft): string | undefined {
-  return ['patroni', 'cloudnative_pg', 'repmgr'].find((key) => draft.get([key]) !== undefined);
+  const sections = ['patroni', 'cloudnative_pg', 'repmgr', 'rds', 'aurora'];
+  return sections.find((key) => draft.get([key]) !== undefined);
+}
+
+/** The first server that is not a standby. */
+export function primaryOf(draft: Draft): string {
+  const servers = draft.keys(['servers']);
+  return servers.find((name) => !draft.get(['servers', name, 'standby_of'])) ?? PRIMARY;
 }
 
 /** More servers than this in one file are a mistake. */
@@ -80,7 +100,12 @@ export function completeTopology(draft: Draft): void {
   }
   if (draft.keys(['servers']).length === 0) addServers(draft, hints);
   applyTags(draft, hints.members);
-  if (hints.proxy !== undefined) applyWeights(draft, hints.proxy);
+  if (hints.proxy !== undefined) {
+    const { source, unchecked } = hints.proxy;
+    const names = applyWeights(draft, hints.proxy);
+    const listed = unchecked?.flatMap((line) => names.get(line) ?? []);
+    if (listed !== undefined) routeWithoutRoleCheck(draft, source, listed);
+  }
   if (hints.dcs !== undefined) addDcs(draft, hints.dcs);
   if (managerOf(draft) !== undefined && draft.connect === null) {
     draft.connect = { hosts: 'all', target_session_attrs: 'read-write' };
@@ -136,14 +161,22 @@ function applyTags(draft: Draft, members: readonly Member[]): void {
   }
 }
 
-/** A `server` line stands for the server of its name, or else for the next one without a line. */
-function applyWeights(draft: Draft, { source, servers }: NonNullable<Hints['proxy']>): void {
+/**
+ * A `server` line stands for the server of its name, or else for the next one without a line.
+ * Returns the servers' names by those of the lines.
+ */
+function applyWeights(draft: Draft, { source, servers }: NonNullable<Hints['proxy']>) {
   const names = draft.keys(['servers']);
-  const free = names.filter((name) => !servers.some((server) => isCalled(server, name)));
+  const { aliases } = hintsOf(draft);
+  const nameOf = (server: ProxiedServer) =>
+    aliases.get(server.host) ?? names.find((each) => isCalled(server, each));
+  const free = names.filter((name) => !servers.some((server) => nameOf(server) === name));
+  const matched = new Map<string, string>();
   const backups: string[] = [];
   for (const server of servers) {
-    const name = names.find((each) => isCalled(server, each)) ?? free.shift();
+    const name = nameOf(server) ?? free.shift();
     if (name === undefined) continue;
+    matched.set(server.name, name);
     if (server.isBackup) backups.push(name);
     if (server.weight !== null) draft.set(['haproxy', 'weight', name], server.weight);
   }
@@ -152,6 +185,7 @@ function applyWeights(draft: Draft, { source, servers }: NonNullable<Hints['prox
     const has = `the scenario has ${names.length}, and HAProxy routes to all of them`;
     draft.notes.warning(source, `lists ${counted(servers.length, 'server')}; ${has}`);
   }
+  return matched;
 }
 
 function addDcs(draft: Draft, dcs: NonNullable<Hints['dcs']>): void {
@@ -174,4 +208,9 @@ function addDcs(draft: Draft, dcs: NonNullable<Hints['dcs']>): void {
     draft.comment([kind], 'guessed: the number of members');
     draft.notes.guessed(source, text);
   }
+}
+
+/** Whether an operator or a cloud service provides the address of the primary. */
+export function hasService({ connect }: Draft): boolean {
+  return typeof connect === 'string' && /^(?:cloudnative_pg|dns)\./.test(connect);
 }

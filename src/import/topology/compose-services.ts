@@ -10,6 +10,7 @@ export type ServiceRole =
   | 'consul'
   | 'zookeeper'
   | 'haproxy'
+  | 'pgbouncer'
   | 'other';
 
 export interface Service {
@@ -84,7 +85,7 @@ function configFilesOf(volumes: unknown): string[] {
     const paths = isMap(volume) ? [textAt(volume, 'source')] : textAt(volume).split(':');
     const names = paths.map((path) => path.split('/').at(-1)!);
     const isConfig = (name: string) =>
-      /^(?:postgres|patroni|haproxy).*\.(?:conf|ya?ml|cfg)$/.test(name);
+      /^(?:postgres|patroni|haproxy|pgbouncer).*\.(?:conf|ya?ml|cfg|ini)$/.test(name);
     return names.some(isConfig) ? [names[0]!] : [];
   });
 }
@@ -100,7 +101,8 @@ function roleOf(service: Omit<Service, 'role'>, isBuilt: boolean): ServiceRole {
   // Patroni's image also runs etcd and HAProxy, so there the service's name decides.
   const label =
     isBuilt || /^(?:\$|$)|patroni/.test(image) ? `${image} ${name.toLowerCase()}` : image;
-  if (/exporter|admin|backup|bouncer|pgpool/.test(label)) return 'other';
+  if (/exporter|admin|backup|pgpool/.test(label)) return 'other';
+  if (label.includes('bouncer')) return 'pgbouncer';
   for (const role of ['etcd', 'consul', 'zookeeper', 'haproxy'] as const)
     if (programs[0] === role || label.includes(role)) return role;
   const isPatroni =

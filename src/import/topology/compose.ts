@@ -2,21 +2,18 @@
 import { REPMGR_FACTS } from '../../ha/repmgr/settings.ts';
 import { ETCD_FACTS } from '../../ha/stores/etcd.ts';
 import { counted } from '../../kernel/format.ts';
-import {
-  findSetting,
-  MODELLED,
-  POSTGRES_VERSIONS,
-  parseSetting,
-} from '../../postgres/guc/settings.ts';
+import { parseSetting } from '../../postgres/guc/settings.ts';
 import type { Draft, DraftMap } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
 import { freeName, hintsOf, MOST_SERVERS } from './cluster.ts';
+import { readComposePooler } from './compose-poolers.ts';
 import { optionOf, type Service, servicesOf } from './compose-services.ts';
 import { settingsOf, variableOf } from './compose-settings.ts';
-import { addHardware, imageParts, positive, versionOfImage } from './containers.ts';
-import { documentsOf, isYamlWith, SettingsCopy } from './documents.ts';
+import { addHardware, imageParts, memoryOf, positive, versionOfImage } from './containers.ts';
+import { differingSettings, documentsOf, isYamlWith, SettingsCopy } from './documents.ts';
 import { readPatroniConfig } from './patroni.ts';
+import { spiloDefaults } from './spilo.ts';
 
 export const composeReader: Reader = {
   kind: 'docker-compose.yml',
@@ -32,7 +29,7 @@ function readCompose(file: SourceFile, draft: Draft): void {
   const services = documentsOf(file)
     .flatMap(servicesOf)
     .filter(({ replicas }) => replicas > 0);
-  if (services.every(({ role }) => role === 'other'))
+  if (services.every(({ role }) => role === 'other' || role === 'pgbouncer'))
     throw new ImportError(source, 'has no service that runs PostgreSQL, Patroni, a DCS or HAProxy');
   if (draft.keys(['servers']).length > 0) {
     draft.notes.warning(source, 'is left out: another file already lists the servers');
@@ -42,6 +39,7 @@ function readCompose(file: SourceFile, draft: Draft): void {
   draft.set(['network', 'zones'], zones, `the containers share the zone ${ZONE}`);
   const cluster = clusterOf(services);
   if (cluster.length > 0) readCluster(cluster, source, draft);
+  const workers = readCitus(services, cluster, source, draft);
   const dcs = readDcs(services, source, draft);
   const proxy = services.find(({ role }) => role === 'haproxy');
   if (proxy !== undefined) {
@@ -49,11 +47,18 @@ function readCompose(file: SourceFile, draft: Draft): void {
     draft.connect = 'haproxy.primary';
     draft.notes.mapped(source, `${proxy.name} as HAProxy; its settings are in haproxy.cfg`);
   }
-  const used = [...cluster, ...dcs, ...(proxy ? [proxy] : [])];
+  const pooler = readComposePooler(services, cluster[0], source, draft);
+  const used = [...cluster, ...workers, ...dcs, ...[proxy, pooler].flatMap((each) => each ?? [])];
   const mounted = [...new Set(used.flatMap(({ configFiles }) => configFiles))];
   if (mounted.length > 0)
     draft.notes.ignored(source, `mounted files, unless imported too: ${listOf(mounted)}`);
-  const others = services.filter((each) => !used.includes(each)).map(({ name }) => name);
+  const unused = services.filter((each) => !used.includes(each));
+  const matters = ({ role, image }: Service) =>
+    role !== 'other' || /^(?:pgpool2?|pgcat|odyssey|pgdog)$/.test(imageParts(image).name);
+  const lost = unused.filter(matters).map(({ name }) => name);
+  const why = 'only the largest cluster is imported, with one HAProxy and one PgBouncer';
+  if (lost.length > 0) draft.notes.warning(source, `left out: ${listOf(lost, 10)}; ${why}`);
+  const others = unused.filter((each) => !matters(each)).map(({ name }) => name);
   if (others.length > 0) draft.notes.ignored(source, `other services: ${listOf(others, 10)}`);
 }
 
@@ -70,7 +75,48 @@ function clusterOf(services: readonly Service[]): Service[] {
     ...servers.filter((each) => upstreams.get(each) === head).flatMap(withStandbys),
   ];
   const clusters = servers.filter((each) => !upstreams.get(each)).map(withStandbys);
-  return clusters.sort((a, b) => b.length - a.length)[0] ?? [];
+  const ofCitus = clusters.filter(([head]) => isCitus(head!));
+  const coordinator = ofCitus.find(([head]) => /coord|master/i.test(head!.name));
+  const notWorker = ofCitus.find(([head]) => !/worker/i.test(head!.name));
+  return coordinator ?? notWorker ?? clusters.sort((a, b) => b.length - a.length)[0] ?? [];
+}
+
+function isCitus({ image, environment }: Service): boolean {
+  return imageParts(image).name === 'citus' || environment.has('PATRONI_CITUS_GROUP');
+}
+
+/** Adds the other Citus servers as the workers of the cluster's primary, and returns them. */
+function readCitus(
+  services: readonly Service[],
+  cluster: readonly Service[],
+  source: string,
+  draft: Draft,
+): Service[] {
+  const [coordinator] = cluster;
+  if (coordinator === undefined || !isCitus(coordinator)) return [];
+  const servers = services.filter(({ role }) => role === 'postgres');
+  const workers = servers.filter((each) => isCitus(each) && !cluster.includes(each));
+  if (coordinator.role === 'patroni' || workers.length === 0) {
+    const fix = 'add them with a `citus` section and workload.distribute';
+    draft.notes.warning(source, `uses Citus, but no workers are imported; ${fix}`);
+    return [];
+  }
+  const before = draft.keys(['servers']);
+  const heads = workers.filter((each) => !workers.includes(upstreamOf(each, workers)!));
+  addServers(
+    [...heads, ...workers.filter((each) => !heads.includes(each))],
+    coordinator,
+    source,
+    draft,
+  );
+  const names = draft
+    .keys(['servers'])
+    .filter((name) => !before.includes(name) && !draft.get(['servers', name, 'standby_of']));
+  draft.set(['citus'], { coordinator: before[0], workers: names });
+  draft.notes.guessed(source, `${before[0]} is the Citus coordinator of ${listOf(names)}`);
+  const fix = 'name the distributed tables in workload.distribute';
+  draft.notes.warning(source, `the Citus workers hold no tables yet; ${fix}`);
+  return workers;
 }
 
 const STANDBY_NAME = /replica|standby|slave|secondary/i;
@@ -84,6 +130,7 @@ function statedUpstream(service: Service): string {
     environment.get('REPMGR_PRIMARY_HOST') ??
     (isSlave ? variableOf(service, 'MASTER_HOST') : undefined) ??
     (backup < 0 ? undefined : optionOf(command.slice(backup), '-h', '--host')) ??
+    /(?:pg_basebackup|primary_conninfo).*?(?:\bhost=| -h)([\w.-]+)/s.exec(command.join(' '))?.[1] ??
     ''
   );
 }
@@ -91,8 +138,10 @@ function statedUpstream(service: Service): string {
 function upstreamOf(service: Service, servers: readonly Service[]): Service | undefined {
   const stated = servers.find(({ aliases }) => aliases.includes(statedUpstream(service)));
   if (stated !== undefined) return stated === service ? undefined : stated;
-  if (!STANDBY_NAME.test(service.name)) return undefined;
-  return servers.find(({ name }) => !STANDBY_NAME.test(name));
+  const isCopy = service.command.some((word) => word.endsWith('pg_basebackup'));
+  if (!STANDBY_NAME.test(service.name) && !isCopy) return undefined;
+  const heads = servers.filter((each) => each !== service && !STANDBY_NAME.test(each.name));
+  return heads.find(({ name }) => service.name.startsWith(name)) ?? heads[0];
 }
 
 function readCluster(cluster: readonly Service[], source: string, draft: Draft): void {
@@ -100,34 +149,9 @@ function readCluster(cluster: readonly Service[], source: string, draft: Draft):
   const isPatroni = primary.role === 'patroni';
   draft.version ??=
     positive(Number(primary.environment.get('PGVERSION'))) ?? versionOfImage(primary.image);
-  const common = settingsOf(primary);
-  for (const [name, value] of common) draft.setting(source, name, value);
-  const hasLimits = addHardware(draft, source, 'db', primary.resources);
-  const firstNames = new Map<Service, string>();
-  for (const service of cluster) {
-    const upstream = (!isPatroni && upstreamOf(service, cluster)) || primary;
-    if (!isPatroni && service !== primary && statedUpstream(service) === '')
-      draft.notes.guessed(source, `${service.name} is a standby of ${upstream.name}, by its name`);
-    const hardware = freeName(service.name, ['db']);
-    const isAlike = JSON.stringify(service.resources) === JSON.stringify(primary.resources);
-    const hasOwn = !isAlike && addHardware(draft, source, hardware, service.resources);
-    if (!isAlike && !hasOwn && hasLimits)
-      draft.notes.guessed(source, `${service.name} has the resource limits of ${primary.name}`);
-    const own = ownSettings(service, common, draft.version);
-    // Copies of a plain primary are unrelated servers, not standbys.
-    const copies = service === primary && !isPatroni ? 1 : Math.min(service.replicas, MOST_SERVERS);
-    for (let number = 1; number <= copies; number++) {
-      const base = service.environment.get('PATRONI_NAME')?.match(/^[\w.-]+$/)?.[0] ?? service.name;
-      const name = freeName(copies > 1 ? `${base}-${number}` : base, draft.keys(['servers']));
-      draft.set(['servers', name], {
-        zone: ZONE,
-        ...(firstNames.has(upstream) && { standby_of: firstNames.get(upstream) }),
-        ...(hasOwn && { hardware }),
-        ...(Object.keys(own).length > 0 && { postgresql: own }),
-      });
-      if (number === 1) firstNames.set(service, name);
-    }
-  }
+  for (const [name, value] of settingsOf(primary)) draft.setting(source, name, value);
+  addHardware(draft, source, 'db', primary.resources);
+  addServers(cluster, primary, source, draft);
   const names = draft.keys(['servers']);
   draft.notes.mapped(source, `${counted(names.length, 'server')}: ${listOf(names)}`);
   draft.notes.guessed(source, 'each container has a host of its own, all in one zone');
@@ -135,18 +159,63 @@ function readCluster(cluster: readonly Service[], source: string, draft: Draft):
   else if (imageParts(primary.image).name.includes('repmgr')) readRepmgr(primary, source, draft);
 }
 
-/** A standby's modelled settings that differ from the primary's. Free text may hold secrets. */
-function ownSettings(service: Service, common: Map<string, string>, version: number | null) {
-  const own: DraftMap = {};
-  for (const [name, value] of settingsOf(service)) {
-    const fact = findSetting(name, version ?? POSTGRES_VERSIONS.at(-1)!);
-    if (fact === undefined || fact.type === 'string' || common.get(name) === value) continue;
-    if (Object.hasOwn(MODELLED, name) && parseSetting(fact, value).ok) own[name] = value;
+/** Each service follows its upstream in `group`. Settings and hardware default to the primary's. */
+function addServers(group: readonly Service[], primary: Service, source: string, draft: Draft) {
+  const isPatroni = primary.role === 'patroni';
+  const common = Object.fromEntries(settingsOf(primary));
+  const firstNames = new Map<Service | undefined, string>();
+  for (const service of group) {
+    const upstream = (isPatroni ? undefined : upstreamOf(service, group)) ?? primary;
+    const isStandby = !isPatroni && service !== primary && group.includes(upstream);
+    if (isStandby && !upstream.aliases.includes(statedUpstream(service)))
+      draft.notes.guessed(source, `${service.name} is a standby of ${upstream.name}`);
+    const slot = isStandby && hasSlot(service);
+    if (isStandby && !slot) draft.notes.guessed(source, `${service.name} streams without a slot`);
+    const hardware = freeName(service.name, ['db']);
+    const isAlike = JSON.stringify(service.resources) === JSON.stringify(primary.resources);
+    const hasOwn = !isAlike && addHardware(draft, source, hardware, service.resources);
+    if (!isAlike && !hasOwn)
+      draft.notes.guessed(source, `${service.name} has the resource limits of ${primary.name}`);
+    const own = differingSettings(Object.fromEntries(settingsOf(service)), common, draft.version);
+    // Copies of a plain primary are unrelated servers, not standbys.
+    const copies = service === primary && !isPatroni ? 1 : Math.min(service.replicas, MOST_SERVERS);
+    if (copies < service.replicas)
+      draft.notes.warning(source, `only ${copies} of the copies of ${service.name} is imported`);
+    for (let number = 1; number <= copies; number++) {
+      const base = service.environment.get('PATRONI_NAME')?.match(/^[\w.-]+$/)?.[0] ?? service.name;
+      const name = freeName(copies > 1 ? `${base}-${number}` : base, draft.keys(['servers']));
+      draft.set(['servers', name], {
+        zone: ZONE,
+        ...(firstNames.has(upstream) && { standby_of: firstNames.get(upstream) }),
+        ...(slot && { slot }),
+        ...(hasOwn && { hardware }),
+        ...(Object.keys(own).length > 0 && { postgresql: own }),
+      });
+      if (number > 1) continue;
+      firstNames.set(service, name);
+      for (const alias of service.aliases) hintsOf(draft).aliases.set(alias, name);
+    }
   }
-  return own;
 }
 
-function readPatroni({ environment }: Service, source: string, draft: Draft): void {
+/** Whether pg_basebackup or a setting names a slot. Bitnami's repmgr image uses them by default. */
+function hasSlot(service: Service): boolean {
+  const { command, environment, image } = service;
+  if (image.includes('repmgr'))
+    return !/^(?:0|no|false|off)$/.test(environment.get('REPMGR_USE_REPLICATION_SLOTS') ?? '');
+  const backup = command.findIndex((word) => word.endsWith('pg_basebackup'));
+  return (
+    (backup >= 0 && command.slice(backup).some((word) => /^(?:--slot\b|-[RPCvwW]*S)/.test(word))) ||
+    command.some((word) => word.includes('primary_slot_name')) ||
+    Boolean(settingsOf(service).get('primary_slot_name'))
+  );
+}
+
+function readPatroni({ environment, image, resources }: Service, source: string, draft: Draft) {
+  if (image.includes('spilo')) {
+    readPatroniConfig(spiloDefaults(memoryOf(resources), 4), source, draft);
+    draft.notes.guessed(source, "Spilo's defaults, where the file is silent");
+  }
   draft.set(['patroni'], {});
   const text = environment.get('SPILO_CONFIGURATION') ?? environment.get('PATRONI_CONFIGURATION');
   if (text === undefined) {

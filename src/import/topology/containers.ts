@@ -1,6 +1,6 @@
 /** Container images and resource limits, as Kubernetes and Docker write them. */
 
-import { MIB } from '../../hardware/sizes.ts';
+import { GIB, MIB } from '../../hardware/sizes.ts';
 import { writeSize } from '../../scenario/units.ts';
 import type { Draft, DraftMap } from '../draft.ts';
 import { MARKS } from '../notes.ts';
@@ -26,6 +26,13 @@ export interface Resources {
   readonly cpus: number | null;
   readonly memory: number | null;
   readonly disk?: number | null;
+  /** What the scheduler reserves. Without a limit, a container may use all that its host has. */
+  readonly requested?: { readonly cpus: number | null; readonly memory: number | null };
+}
+
+/** The memory limit in bytes, or else a guess of the host's memory. */
+export function memoryOf({ memory, requested }: Resources): number {
+  return memory ?? Math.max(16 * GIB, requested?.memory ?? 0);
 }
 
 const PREFIXES = 'kmgtp';
@@ -49,20 +56,23 @@ export function positive(value: number): number | null {
 
 /** Adds a machine with these resources under `hardware`. Returns false if none are given. */
 export function addHardware(draft: Draft, source: string, name: string, given: Resources): boolean {
-  const { cpus, memory, disk = null } = given;
-  if (cpus === null && memory === null && disk === null) return false;
+  const { cpus, memory, disk = null, requested } = given;
+  if (!(cpus || memory || disk || requested?.cpus || requested?.memory)) return false;
+  const cores = Math.ceil(cpus ?? Math.max(4, requested?.cpus ?? 0));
+  const size = writeSize(Math.max(MIB, memoryOf(given) + MIB / 2), MIB);
+  const unlimited = (request: unknown) => (request ? ' (a request is not a limit)' : '');
   const machine: DraftMap = {
-    cores: cpus === null ? 4 : Math.ceil(cpus),
-    memory: memory === null ? '16GB' : writeSize(Math.max(MIB, memory + MIB / 2), MIB),
+    cores,
+    memory: size,
     disk:
       disk === null
         ? 'nvme'
         : { kind: 'nvme', size: writeSize(Math.max(MIB, disk + MIB / 2), MIB) },
   };
   const guessed = [
-    ...(cpus === null ? ['4 cores'] : []),
+    ...(cpus === null ? [`${cores} cores${unlimited(requested?.cpus)}`] : []),
     ...(cpus !== null && !Number.isInteger(cpus) ? [`${cpus} CPUs rounded up`] : []),
-    ...(memory === null ? ['16GB of memory'] : []),
+    ...(memory === null ? [`${size} of memory${unlimited(requested?.memory)}`] : []),
     'a local NVMe disk',
   ].join(', ');
   draft.set(['hardware', name], machine, `${MARKS.guessed}: ${guessed}`);

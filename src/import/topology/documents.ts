@@ -1,5 +1,12 @@
 /** Helpers for the readers of YAML files. No message quotes a value, which may be a password. */
-import { parseSetting, type SettingFact } from '../../postgres/guc/settings.ts';
+import {
+  findSetting,
+  MODELLED,
+  POSTGRES_VERSIONS,
+  parseSetting,
+  type SettingFact,
+} from '../../postgres/guc/settings.ts';
+import { isFormula } from '../../postgres/guc/settings-formula.ts';
 import { readYamlDocuments } from '../../scenario/document/yaml.ts';
 import { type Draft, type DraftMap, isMap } from '../draft.ts';
 import { listOf } from '../notes.ts';
@@ -57,6 +64,30 @@ export function textAt(node: unknown, ...keys: readonly string[]): string {
   return isScalar(value) ? String(value) : '';
 }
 
+/** The number under a sequence of keys; null if there is none. */
+export function numberAt(node: unknown, ...keys: readonly string[]): number | null {
+  const text = textAt(node, ...keys);
+  return /^\d+(?:\.\d+)?$/.test(text) ? Number(text) : null;
+}
+
+/** The maps in the list under a sequence of keys. */
+export function listAt(node: unknown, ...keys: readonly string[]): DraftMap[] {
+  const value = at(node, ...keys);
+  return Array.isArray(value) ? value.filter(isMap) : [];
+}
+
+/** A standby's modelled settings that differ from the primary's. Free text may hold secrets. */
+export function differingSettings(given: DraftMap, common: DraftMap, version: number | null) {
+  const own: DraftMap = {};
+  for (const [name, value] of Object.entries(given)) {
+    const fact = findSetting(name, version ?? POSTGRES_VERSIONS.at(-1)!);
+    if (fact === undefined || fact.type === 'string' || common[name] === value) continue;
+    const isValid = isScalar(value) && (parseSetting(fact, value).ok || isFormula(fact, value));
+    if (Object.hasOwn(MODELLED, name) && isValid) own[name] = value;
+  }
+  return own;
+}
+
 /** Copies a tool's settings into the draft and remembers which keys were and were not taken. */
 export class SettingsCopy {
   readonly ignored: string[] = [];
@@ -95,10 +126,16 @@ export class SettingsCopy {
 
   /** Writes one note on what was mapped and one on what was ignored. */
   report(tool: string): void {
-    const { notes } = this.draft;
-    const names = (all: readonly string[]) => listOf([...new Set(all)], 10);
-    const settings = this.mapped.length > 0 ? `: ${names(this.mapped)}` : ' with its defaults';
-    notes.mapped(this.source, tool + settings);
-    if (this.ignored.length > 0) notes.ignored(this.source, names(this.ignored));
+    const settings = this.mapped.length > 0 ? `: ${namesOf(this.mapped)}` : ' with its defaults';
+    this.draft.notes.mapped(this.source, tool + settings);
+    this.reportIgnored();
   }
+
+  reportIgnored(): void {
+    if (this.ignored.length > 0) this.draft.notes.ignored(this.source, namesOf(this.ignored));
+  }
+}
+
+function namesOf(all: readonly string[]): string {
+  return listOf([...new Set(all)], 20);
 }

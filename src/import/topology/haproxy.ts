@@ -11,7 +11,7 @@ import { HAPROXY_FLAGS, HAPROXY_OF_SERVERS } from '../../routing/haproxy-setting
 import type { Draft } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
-import { hintsOf, MOST_SERVERS, managerOf, type ProxiedServer } from './cluster.ts';
+import { hasService, hintsOf, MOST_SERVERS, managerOf, type ProxiedServer } from './cluster.ts';
 import { firstLineOf } from './documents.ts';
 import {
   type ConfigLine,
@@ -44,6 +44,9 @@ interface Proxy {
   /** Whether its checks or ports are those of PostgreSQL, PgBouncer or Patroni. */
   isPostgres: boolean;
   hasPatroniPort: boolean;
+  /** Whether any server has health checks, and whether a script or an agent answers them. */
+  isChecked: boolean;
+  hasScript: boolean;
 }
 
 const PATRONI_PORTS = /^80(?:0[89]|1\d)$/;
@@ -62,8 +65,8 @@ function readHaproxy(file: SourceFile, draft: Draft): void {
     const why = 'has no listen or backend section in TCP mode with server lines to import';
     throw new ImportError(file.name, why);
   }
-  if (managerOf(draft) === 'cloudnative_pg') {
-    notes.warning(file.name, "is left out: clients connect to CloudNativePG's services");
+  if (hasService(draft)) {
+    notes.warning(file.name, 'is left out: clients connect to the endpoint of the cluster');
     return;
   }
   if (draft.get(['haproxy']) === undefined) draft.set(['haproxy'], {});
@@ -82,15 +85,30 @@ function readHaproxy(file: SourceFile, draft: Draft): void {
   const checksPatroni = [primary, replicas].some(
     (each) => each?.check && (each.hasPatroniPort || (each.check !== '/' && isOfPatroni(each))),
   );
-  if (!checksPatroni && managerOf(draft) !== 'patroni')
-    notes.guessed(file.name, 'HAProxy sends writes to the first primary, also after a failover');
+  const isBlind = !checksRole(primary);
+  if (!isBlind && primary === replicas) {
+    draft.connect = 'haproxy.replica';
+    notes.warning(file.name, `has no proxy for the primary; writes through ${primary.name} fail`);
+  } else if (!isBlind && !checksPatroni && managerOf(draft) === 'patroni')
+    notes.guessed(file.name, `the check of ${primary.name} answers as Patroni's /primary does`);
+  else if (!checksPatroni && managerOf(draft) !== 'patroni')
+    notes.guessed(file.name, 'HAProxy keeps its servers for writes, also after a failover');
+  if (!primary.isChecked)
+    notes.warning(file.name, 'no server line has `check`, but the simulated HAProxy checks them');
   hintsOf(draft).proxy = {
     source: file.name,
     servers: serversOf(primary, replicas),
     bindPorts: primary.bindPorts,
     serverPorts: primary.serverPorts,
     checksPatroni,
+    unchecked: isBlind ? primary.servers.map(({ name }) => name) : null,
   };
+}
+
+/** `pgsql-check`, a plain TCP check and some of Patroni's endpoints pass in every role. */
+function checksRole({ check, isChecked, hasScript }: Proxy): boolean {
+  const passesAlways = /^\/(?:health|liveness|readiness|read-only|patroni)(?:\?|$)/;
+  return isChecked && (hasScript || (check !== null && !passesAlways.test(check)));
 }
 
 function isOfPatroni({ check }: Proxy): boolean {
@@ -151,6 +169,7 @@ function proxyOf(section: ConfigSection, sections: readonly ConfigSection[]): Pr
   const proxy: Proxy = {
     ...{ name: section.name, settings: new Map(), servers: [], ignored: new Set(), check: null },
     ...{ isHttp: false, isPostgres: false, hasPatroniPort: false, bindPorts: [], serverPorts: [] },
+    ...{ isChecked: false, hasScript: false },
   };
   const leadsHere = ({ words }: ConfigLine) =>
     /^(?:default|use)_backend$/.test(words[0]!) && words[1] === section.name;
@@ -184,6 +203,8 @@ function addLine(proxy: Proxy, { number, words }: ConfigLine): void {
   } else if (line.kind === 'check') proxy.check = line.uri;
   else if (line.kind === 'ignored') proxy.ignored.add(line.keyword);
   else if (line.kind === 'unknown') proxy.ignored.add(`line ${number}`);
+  // A TCP check can only learn the role by sending a query or a request.
+  proxy.hasScript ||= /^(?:external-check command|tcp-check send)/.test(words.join(' '));
   if (words[1] === 'pgsql-check') proxy.isPostgres = true;
 }
 
@@ -194,6 +215,8 @@ function addServer(proxy: Proxy, line: ConfigLine, defaults: readonly [string, s
   const [address = '', ...words] = rest;
   const options = new Map([...defaults, ...readServerOptions(words)]);
   proxy.serverPorts.push(...portsOf(address));
+  proxy.isChecked ||= ['check', 'track', 'agent-check'].some((option) => options.has(option));
+  proxy.hasScript ||= options.has('track') || options.has('agent-check');
   proxy.hasPatroniPort ||= PATRONI_PORTS.test(options.get('port') ?? '');
   proxy.isPostgres ||= proxy.hasPatroniPort || /:\d?[56]43\d$/.test(address);
   for (const [option, value] of options) {

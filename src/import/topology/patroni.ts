@@ -51,7 +51,14 @@ export function readPatroniConfig(config: DraftMap, source: string, draft: Draft
     Object.hasOwn(PATRONI_RENAMED, key) ? PATRONI_RENAMED[key] : key,
     value,
   ]);
-  const handled = ['postgresql'];
+  const handled = ['postgresql', 'standby_cluster', 'slots'];
+  if (isMap(dynamic['standby_cluster']))
+    draft.notes.warning(source, 'this standby cluster is written as a cluster with a primary');
+  const slots = listOf(Object.keys(mapAt(dynamic, 'slots')));
+  if (slots !== '')
+    draft.notes.warning(source, `permanent slots, which retain WAL, are left out: ${slots}`);
+  if (isMap(config['citus']))
+    draft.notes.warning(source, "Citus's groups are not imported; add a `citus` section");
   settings.copy(Object.fromEntries(renamed), PATRONI_FACTS, ['patroni'], { handled });
   readPostgresql(mapAt(dynamic, 'postgresql'), settings, []);
   if (isMemberFile) readMember(config, source, draft, settings);

@@ -16,8 +16,9 @@ import { parseSetting } from '../../postgres/guc/settings.ts';
 import type { Draft, DraftMap } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, positionAt, type Reader, type SourceFile } from '../reader.ts';
-import { type Hints, hintsOf } from './cluster.ts';
-import { placePooler } from './pooler-placement.ts';
+import { hintsOf, primaryOf } from './cluster.ts';
+import { placePooler, serverAt } from './pooler-placement.ts';
+import { addServicePooler } from './service-pooler.ts';
 
 type Ini = PgbouncerIni<SourceFile>;
 
@@ -61,10 +62,16 @@ function warn(draft: Draft, { source, offset }: IniPosition<SourceFile>, why: st
 /** Adds the pooler that the imported files describe, if any. Call it after `completeTopology`. */
 export function completePoolers(draft: Draft): void {
   const known = INIS.get(draft);
-  if (known === undefined) return;
+  if (known === undefined) {
+    const { pooler } = hintsOf(draft);
+    if (pooler !== undefined) addServicePooler(draft, pooler);
+    return;
+  }
   const { source, ini } = known;
   const { notes } = draft;
-  const database = databaseOf(ini, hintsOf(draft));
+  const replaced = hintsOf(draft).pooler?.source;
+  if (replaced !== undefined) notes.ignored(replaced, `PgBouncer's settings: ${source} has them`);
+  const database = databaseOf(ini, draft);
   const user = usualUser(ini, database);
   const entry = ini.databases.get(database ?? '');
   const settings = settingsOf(ini, database, user, source, draft);
@@ -92,13 +99,21 @@ export function completePoolers(draft: Draft): void {
   });
 }
 
-/** Prefers an entry that leads to HAProxy's port for the primary. */
-function databaseOf({ databases }: Ini, { proxy }: Hints): string | undefined {
+/** Prefers an entry that leads to the primary, through HAProxy or directly, and avoids standbys. */
+function databaseOf({ databases }: Ini, draft: Draft): string | undefined {
   const all = [...databases.keys()];
-  const ofPrimary = all.filter((name) =>
-    proxy?.bindPorts.includes(databases.get(name)!.get('port')?.value ?? '5432'),
-  );
-  return usualDatabase(ofPrimary.length > 0 ? ofPrimary : all);
+  const value = (name: string, key: string) => databases.get(name)!.get(key)?.value;
+  const hostOf = (name: string) => (value(name, 'host') ?? '').split(',')[0]!;
+  const serverOf = (name: string) => serverAt(draft, hostOf(name));
+  const others = all.filter((name) => {
+    const server = serverOf(name);
+    const isNamedStandby = /replica|standby|slave|secondary|-ro\b/i.test(hostOf(name));
+    return server === undefined ? !isNamedStandby : server === primaryOf(draft);
+  });
+  const { proxy } = hintsOf(draft);
+  const ofProxy = others.filter((name) => proxy?.bindPorts.includes(value(name, 'port') ?? '5432'));
+  const direct = others.filter((name) => serverOf(name) !== undefined);
+  return usualDatabase([ofProxy, direct, others].find((names) => names.length > 0) ?? all);
 }
 
 function settingsOf(

@@ -1,7 +1,6 @@
 /** Decides where an imported PgBouncer runs, and what is in front of it and behind it. */
 import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
-import { PRIMARY } from '../servers.ts';
-import { hintsOf, isCalled, managerOf } from './cluster.ts';
+import { hasService, hintsOf, isCalled, managerOf, primaryOf } from './cluster.ts';
 
 export interface ImportedPooler {
   readonly source: string;
@@ -19,7 +18,7 @@ export function placePooler(draft: Draft, pooler: ImportedPooler): void {
   const { source, hosts, port, listenPort } = pooler;
   const { proxy } = hintsOf(draft);
   const servers = draft.keys(['servers']);
-  const primary = servers.find((name) => !draft.get(['servers', name, 'standby_of'])) ?? PRIMARY;
+  const primary = primaryOf(draft);
   const [host = ''] = hosts ?? [];
   const isLocal = hosts !== null && LOCAL.test(host);
   const named = serverAt(draft, host);
@@ -30,7 +29,7 @@ export function placePooler(draft: Draft, pooler: ImportedPooler): void {
     addToEachServer(draft, pooler);
     for (const server of servers) draft.set(['haproxy', 'poolers', server], `pgbouncer.${server}`);
     draft.notes.mapped(source, 'HAProxy connects to a PgBouncer on each server');
-  } else if (managerOf(draft) !== undefined && isLocal && !toProxy && draft.connect !== RW) {
+  } else if (managerOf(draft) !== undefined && isLocal && !toProxy && !hasService(draft)) {
     const endpoints = addToEachServer(draft, pooler);
     draft.connect = { hosts: endpoints, target_session_attrs: 'read-write' };
     draft.notes.guessed(source, 'each server has a PgBouncer, and clients try them in turn');
@@ -41,16 +40,18 @@ export function placePooler(draft: Draft, pooler: ImportedPooler): void {
     addPooler(draft, 'main', server, isLocal && route === undefined, pooler);
     draft.connect = 'pgbouncer.main';
     if (!isKnown) draft.notes.guessed(source, `PgBouncer connects to ${server}`);
+    if (draft.get(['servers', server, 'standby_of']) !== undefined)
+      draft.notes.warning(source, `PgBouncer leads to the standby ${server}, where writes fail`);
     if (managerOf(draft) !== undefined && server !== route)
       draft.notes.warning(source, `PgBouncer stays with ${server} after a failover`);
   }
 }
 
-const RW = 'cloudnative_pg.rw';
-
 /** The server that has this host name, or this address in haproxy.cfg. */
-function serverAt(draft: Draft, host: string): string | undefined {
+export function serverAt(draft: Draft, host: string): string | undefined {
   if (LOCAL.test(host)) return undefined;
+  const alias = hintsOf(draft).aliases.get(host);
+  if (alias !== undefined) return alias;
   const line = hintsOf(draft).proxy?.servers.find((each) => each.host === host);
   return draft
     .keys(['servers'])

@@ -1,4 +1,4 @@
-/** Reads the first Cluster of a CloudNativePG manifest, which may hold other resources too. */
+/** Reads CloudNativePG's Cluster and Pooler resources. */
 import {
   CLOUDNATIVE_PG_FACTS,
   HA_SLOTS_FACTS,
@@ -7,24 +7,20 @@ import {
   PROBE_FACTS,
   REPLICATION_SLOTS_FACTS,
   SYNCHRONOUS_FACTS,
-} from '../../ha/cloudnative-pg/settings.ts';
-import { counted } from '../../kernel/format.ts';
-import type { SettingFact } from '../../postgres/guc/settings.ts';
-import { type Draft, type DraftMap, isMap, scenarioName } from '../draft.ts';
-import { listOf } from '../notes.ts';
-import { ImportError, type Reader, type SourceFile } from '../reader.ts';
-import { MOST_SERVERS, managerOf } from './cluster.ts';
-import { addHardware, kubernetesQuantity, positive, versionOfImage } from './containers.ts';
-import { at, documentsOf, isYamlWith, mapAt, SettingsCopy, textAt } from './documents.ts';
+} from '../../../ha/cloudnative-pg/settings.ts';
+import { counted } from '../../../kernel/format.ts';
+import type { SettingFact } from '../../../postgres/guc/settings.ts';
+import { type Draft, type DraftMap, scenarioName } from '../../draft.ts';
+import { hintsOf } from '../cluster.ts';
+import { addHardware, positive, versionOfImage } from '../containers.ts';
+import { at, mapAt, SettingsCopy, textAt } from '../documents.ts';
+import { claimedSize, podCount, podResources, type Resource } from './resource.ts';
 
-const API = /postgresql\.(?:cnpg\.io|k8s\.enterprisedb\.io)\/v/;
 const SECTION = 'cloudnative_pg';
 
-export const cloudNativePgReader: Reader = {
-  kind: 'a CloudNativePG manifest',
-  recognizes: (file) => isYamlWith(file, API),
-  read: readManifest,
-};
+export function isCloudNativePg({ api }: Resource): boolean {
+  return /^postgresql\.(?:cnpg\.io|k8s\.enterprisedb\.io)\//.test(api);
+}
 
 /** The parts of the spec that the scenario keeps under the same keys. */
 const PARTS: readonly (readonly [path: string, facts: readonly SettingFact[]])[] = [
@@ -43,32 +39,15 @@ const PARTS: readonly (readonly [path: string, facts: readonly SettingFact[]])[]
 /** The paths in the spec that are read by other means than copying. */
 const HANDLED: readonly string[] = [
   ...PARTS.map(([path]) => path),
-  ...['instances', 'imageName', 'imageCatalogRef', 'resources', 'storage'],
+  ...['instances', 'imageName', 'imageCatalogRef', 'resources', 'storage', 'walStorage'],
   ...['minSyncReplicas', 'maxSyncReplicas', 'postgresql.parameters'],
 ];
 
-function readManifest(file: SourceFile, draft: Draft): void {
-  const { name: source } = file;
-  const resources = documentsOf(file).flatMap((document) =>
-    Array.isArray(document['items']) ? document['items'].filter(isMap) : [document],
-  );
-  const cluster = resources.find(
-    (each) => each['kind'] === 'Cluster' && API.test(textAt(each, 'apiVersion')),
-  );
-  if (cluster === undefined || managerOf(draft) !== undefined) {
-    const why = cluster
-      ? 'only the first Cluster is imported'
-      : 'it has no resource of kind Cluster';
-    draft.notes.warning(source, `is left out: ${why}`);
-    return;
-  }
-  const spec = mapAt(cluster, 'spec');
-  const instances = Number(spec['instances'] ?? 1);
-  if (!Number.isInteger(instances) || instances < 1 || instances > MOST_SERVERS)
-    throw new ImportError(source, `spec.instances must be a number from 1 to ${MOST_SERVERS}`);
+export function readCloudNativePg({ source, name, spec }: Resource, draft: Draft): void {
+  const instances = podCount(source, 'spec.instances', spec['instances'] ?? 1);
   draft.set([SECTION], {});
   draft.connect = `${SECTION}.rw`;
-  addInstances(scenarioName(textAt(cluster, 'metadata', 'name'), 'pg'), instances, source, draft);
+  addInstances(scenarioName(name, 'pg'), instances, source, draft);
   readMachine(spec, source, draft);
   const settings = new SettingsCopy(draft, source);
   readLegacySynchronous(spec, instances, source, draft);
@@ -81,11 +60,38 @@ function readManifest(file: SourceFile, draft: Draft): void {
   }
   settings.parameters(mapAt(spec, 'postgresql', 'parameters'));
   settings.report('CloudNativePG');
-  if (at(spec, 'replica', 'enabled') === true)
+  const primary = textAt(spec, 'replica', 'primary');
+  const follows = primary !== '' && primary !== (textAt(spec, 'replica', 'self') || name);
+  if (at(spec, 'replica', 'enabled') === true || follows)
     draft.notes.warning(source, 'this replica cluster is written as a cluster with a primary');
-  const others = resources.filter((each) => each !== cluster);
-  const names = others.map((each) => `${textAt(each, 'kind')} ${textAt(each, 'metadata', 'name')}`);
-  if (names.length > 0) draft.notes.ignored(source, `other resources: ${listOf(names)}`);
+}
+
+/** Records the first Pooler that leads to the cluster's primary, and returns it. */
+export function readPooler(
+  poolers: readonly Resource[],
+  cluster: Resource | undefined,
+  draft: Draft,
+): Resource | undefined {
+  const belongs = ({ spec, namespace }: Resource) =>
+    cluster === undefined ||
+    (textAt(spec, 'cluster', 'name') === cluster.name &&
+      (namespace === cluster.namespace || namespace === '' || cluster.namespace === ''));
+  const pooler = poolers.find(
+    (each) => belongs(each) && (each.spec['type'] ?? 'rw') === 'rw' && each.spec['instances'] !== 0,
+  );
+  if (cluster === undefined) {
+    const why = 'has a Pooler but not its Cluster, so the servers are guessed; add that manifest';
+    draft.notes.warning(poolers[0]!.source, why);
+  }
+  if (pooler === undefined) return undefined;
+  const { source, spec } = pooler;
+  const settings = {
+    pool_mode: textAt(spec, 'pgbouncer', 'poolMode') || 'session',
+    ...mapAt(spec, 'pgbouncer', 'parameters'),
+  };
+  const instances = podCount(source, "the Pooler's spec.instances", spec['instances'] ?? 1);
+  hintsOf(draft).pooler = { source, instances, settings };
+  return pooler;
 }
 
 function addInstances(name: string, instances: number, source: string, draft: Draft): void {
@@ -97,15 +103,11 @@ function addInstances(name: string, instances: number, source: string, draft: Dr
 function readMachine(spec: DraftMap, source: string, draft: Draft): void {
   const major = positive(Number(textAt(spec, 'imageCatalogRef', 'major')));
   draft.version ??= major ?? versionOfImage(textAt(spec, 'imageName'));
-  const resource = (name: string) =>
-    kubernetesQuantity(textAt(spec, 'resources', 'limits', name)) ??
-    kubernetesQuantity(textAt(spec, 'resources', 'requests', name));
-  const [data, wal] = ['storage', 'walStorage'].map((key) => {
-    const claimed = textAt(spec, key, 'pvcTemplate', 'resources', 'requests', 'storage');
-    return kubernetesQuantity(textAt(spec, key, 'size') || claimed) ?? 0;
-  });
-  const disk = data ? data + wal! : null;
-  addHardware(draft, source, 'db', { cpus: resource('cpu'), memory: resource('memory'), disk });
+  const volumes = ['storage', 'walStorage'].map(
+    (key) => textAt(spec, key, 'size') || claimedSize(at(spec, key, 'pvcTemplate')),
+  );
+  addHardware(draft, source, 'db', podResources(spec['resources'], volumes));
+  if (volumes[1] !== '') draft.notes.guessed(source, 'the data and walStorage share one disk');
 }
 
 /** The operator waits for as many ready replicas as it has, between the minimum and the maximum. */

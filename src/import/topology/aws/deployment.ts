@@ -1,0 +1,198 @@
+/** Turns the first PostgreSQL database of the inventory into servers, failover and endpoints. */
+import { counted } from '../../../kernel/format.ts';
+import type { Draft } from '../../draft.ts';
+import { listOf } from '../../notes.ts';
+import { ImportError } from '../../reader.ts';
+import { freeName, MOST_SERVERS } from '../cluster.ts';
+import { positive } from '../containers.ts';
+import { SettingsCopy } from '../documents.ts';
+import { type DbCluster, type DbInstance, type Inventory, inventoryOf } from './inventory.ts';
+import { hardwareFor, placeInZones } from './machines.ts';
+import { readParameterGroups } from './parameters.ts';
+
+/** The TTL of the DNS records of RDS and Aurora endpoints. */
+const ENDPOINT = { ttl: '5s' };
+
+export function addDeployment(draft: Draft): void {
+  const inventory = inventoryOf(draft);
+  const { sources, instances, clusters, groups } = inventory;
+  if (sources.length === 0) return;
+  if (instances.length + clusters.length === 0 && groups.some(({ name }) => name === null)) {
+    for (const { source, parameters } of groups)
+      new SettingsCopy(draft, source).parameters(parameters);
+    const fix = 'add the output of `aws rds describe-db-instances`';
+    draft.notes.warning(sources[0]!, `has parameters but no instance; ${fix}`);
+    return;
+  }
+  const all = [...clustersOf(inventory), ...instances.filter(({ cluster }) => cluster === '')];
+  const ofPostgres = all.filter(({ engine }) => /^(?:aurora-postgresql|postgres)$/.test(engine));
+  const main = ofPostgres.find(({ replicaOf }) => replicaOf === '') ?? ofPostgres[0];
+  if (main === undefined) {
+    const found = listOf(all.map(({ id, engine }) => `${id} (${engine || 'no engine given'})`));
+    const why = `has no RDS or Aurora database with the engine postgres or aurora-postgresql`;
+    const fix = "give the full description of one, or the server's postgres:// URL";
+    throw new ImportError(sources[0]!, `${why}${found && `, only ${found}`}; ${fix}`);
+  }
+  const { source, id } = main;
+  if (main.replicaOf !== '')
+    draft.notes.warning(source, `${id}, a replica of ${main.replicaOf}, is written as a primary`);
+  const replicas = replicasOf(main, inventory, [id]);
+  const cluster = 'members' in main ? main : null;
+  const servers =
+    'members' in main ? membersOf(main, inventory, draft) : instanceServers(main, replicas, draft);
+  const names = addServers(servers, cluster, draft);
+  addFailover(servers, names, cluster, draft);
+  const version = main.version || servers[0]!.version;
+  draft.version ??= positive(Number.parseInt(version, 10));
+  readParameterGroups(servers, names, cluster, draft);
+  const lost = replicas.filter((replica) => !servers.some((server) => server.id === replica.id));
+  if (lost.length > 0) {
+    const why = 'a scenario cannot yet have them beside Multi-AZ or Aurora failover';
+    const ids = listOf(
+      lost.map((each) => each.id),
+      MOST_SERVERS,
+    );
+    draft.notes.warning(source, `read replicas left out: ${ids}; ${why}`);
+  }
+  const others = all.filter((each) => each.id !== id && !replicas.some((r) => r.id === each.id));
+  if (others.length === 0) return;
+  const text = `other databases: ${listOf(others.map((each) => each.id))}`;
+  if (!others.some((each) => ofPostgres.includes(each))) draft.notes.ignored(source, text);
+  else draft.notes.warning(source, `only ${id} is imported; put another first to get it; ${text}`);
+}
+
+/** The described clusters, and those that only their instances mention. */
+function clustersOf({ clusters, instances }: Inventory): DbCluster[] {
+  const all = [...clusters];
+  for (const instance of instances) {
+    const { cluster: id } = instance;
+    if (id !== '' && !all.some((each) => each.id === id))
+      all.push({ ...instance, id, parameterGroup: '', members: [], maxCapacity: null });
+  }
+  return all;
+}
+
+function asInstance(database: DbInstance | DbCluster, id: string): DbInstance {
+  const place = { cluster: '', isMultiAz: false, zone: '', standbyZone: '' };
+  return { ...database, ...place, id, isWriter: false, tier: null, replicas: [] };
+}
+
+/** All replicas below a database. Each takes from its upstream what its own record lacks. */
+function replicasOf(
+  upstream: DbInstance | DbCluster,
+  inventory: Inventory,
+  seen: string[],
+): DbInstance[] {
+  const { instances } = inventory;
+  const pointing = instances.filter(({ replicaOf }) => replicaOf === upstream.id);
+  return [...pointing.map(({ id }) => id), ...upstream.replicas].flatMap((id) => {
+    if (seen.includes(id) || seen.length >= MOST_SERVERS) return [];
+    seen.push(id);
+    const own = instances.find((each) => each.id === id) ?? asInstance(upstream, id);
+    const replica = {
+      ...own,
+      replicaOf: upstream.id,
+      instanceClass: own.instanceClass || upstream.instanceClass,
+      parameterGroup: own.parameterGroup || upstream.parameterGroup,
+      storage: {
+        ...(own.storage.type === '' ? upstream.storage : own.storage),
+        gib: own.storage.gib ?? upstream.storage.gib,
+      },
+    };
+    return [replica, ...replicasOf(replica, inventory, seen)];
+  });
+}
+
+/** The primary, followed by its Multi-AZ standby or else by its read replicas. */
+function instanceServers(main: DbInstance, replicas: DbInstance[], draft: Draft): DbInstance[] {
+  const { source, id, standbyZone } = main;
+  if (main.isMultiAz)
+    return [main, { ...main, id: `${id}-standby`, zone: standbyZone, replicaOf: id }];
+  for (const replica of replicas) {
+    if (replica.isMultiAz)
+      draft.notes.warning(source, `the Multi-AZ standby of the replica ${replica.id} is left out`);
+    if (!inventoryOf(draft).instances.some((each) => each.id === replica.id))
+      draft.notes.guessed(source, `the replica ${replica.id} has the hardware of its source`);
+  }
+  return [main, ...replicas];
+}
+
+/** The instances of a cluster, the writer first. */
+function membersOf(cluster: DbCluster, { instances }: Inventory, draft: Draft): DbInstance[] {
+  const { source, id, engine, members } = cluster;
+  const described = instances.filter((each) => each.cluster === id);
+  const ids = new Set([...members, ...described].map((each) => each.id));
+  const least = engine === 'postgres' ? 3 : 1;
+  if (ids.size === 0 && least === 1)
+    draft.notes.warning(source, `lists no instance of ${id}, so one is assumed`);
+  for (let number = 1; ids.size < least; number++) ids.add(`${id}-instance-${number}`);
+  const servers = [...ids].slice(0, MOST_SERVERS).map((name) => {
+    const own = described.find((each) => each.id === name);
+    const like = { ...asInstance(described[0] ?? cluster, name), parameterGroup: '' };
+    if (own === undefined && described.length > 0)
+      draft.notes.guessed(source, `${name} has the class of ${described[0]!.id}`);
+    return { ...(own ?? like), ...members.find((each) => each.id === name), engine };
+  });
+  const writer = servers.find(({ isWriter }) => isWriter) ?? servers[0]!;
+  if (!writer.isWriter && servers.length > 1)
+    draft.notes.guessed(source, `${writer.id} is the writer at the start`);
+  const readers = servers.filter((each) => each !== writer);
+  return [writer, ...readers.map((each) => ({ ...each, replicaOf: writer.id }))];
+}
+
+/** Returns the servers' names in the scenario. */
+function addServers(servers: DbInstance[], cluster: DbCluster | null, draft: Draft): string[] {
+  const zones = placeInZones(
+    draft,
+    servers[0]!.source,
+    servers.map(({ zone }) => zone),
+  );
+  const names: string[] = [];
+  for (const [index, server] of servers.entries()) {
+    const name = freeName(server.id, names);
+    const upstream = names[servers.findIndex(({ id }) => id === server.replicaOf)];
+    const hardware = hardwareFor(draft, server, cluster?.maxCapacity ?? null);
+    const isIoOptimized = index === 0 && cluster?.storage.type === 'aurora-iopt1';
+    // From version 14.1, RDS keeps WAL for each read replica with a slot.
+    const hasSlot =
+      index > 0 &&
+      !cluster &&
+      !servers[0]!.isMultiAz &&
+      !/^(?:9|1[0-3])\b/.test(servers[0]!.version);
+    draft.set(['servers', name], {
+      zone: zones[index],
+      hardware,
+      ...(upstream !== undefined && { standby_of: upstream }),
+      ...(hasSlot && { slot: true }),
+      ...(isIoOptimized && { storage: { kind: 'aurora', io_optimized: true } }),
+    });
+    names.push(name);
+  }
+  return names;
+}
+
+function addFailover(
+  servers: readonly DbInstance[],
+  names: readonly string[],
+  cluster: DbCluster | null,
+  draft: Draft,
+): void {
+  const { source, isMultiAz } = servers[0]!;
+  let title = 'a Single-AZ RDS instance';
+  if (cluster?.engine === 'aurora-postgresql') {
+    title = 'an Aurora cluster';
+    draft.set(['aurora'], {});
+    for (const [index, { tier }] of servers.entries())
+      if (tier !== null) draft.set(['aurora', 'tiers', names[index]!], tier);
+  } else if (cluster !== null || isMultiAz) {
+    const deployment = cluster === null ? 'instance' : 'cluster';
+    title = `an RDS Multi-AZ DB ${deployment}`;
+    draft.set(['rds'], { deployment });
+  }
+  draft.notes.mapped(source, `${title} with ${counted(names.length, 'server')}: ${listOf(names)}`);
+  if (cluster === null && !isMultiAz) return;
+  draft.set(['dns', 'endpoint'], { ...ENDPOINT });
+  draft.connect = 'dns.endpoint';
+  if (cluster !== null && names.length > 1)
+    draft.set(['dns', 'reader'], { ...ENDPOINT, readers: names });
+}

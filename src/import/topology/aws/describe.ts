@@ -1,0 +1,86 @@
+/** Reads the output of `aws rds describe-db-instances`, `-clusters` and `-parameters`. */
+import { type DraftMap, isMap } from '../../draft.ts';
+import { at, listAt, numberAt, textAt } from '../documents.ts';
+import { type DbInstance, type Inventory, identifierOf, type Member } from './inventory.ts';
+
+/** Finds the records at any depth, since `--query` removes or adds the lists around them. */
+export function readDescription(node: unknown, source: string, inventory: Inventory): void {
+  const parameters: [string, string][] = [];
+  const visit = (value: unknown, depth: number): void => {
+    if (typeof value !== 'object' || value === null || depth > 6) return;
+    if (isMap(value) && 'DBInstanceIdentifier' in value)
+      inventory.instances.push(instanceOf(value, source));
+    else if (isMap(value) && 'DBClusterIdentifier' in value) addCluster(value, source, inventory);
+    else if (isMap(value) && 'ParameterName' in value) {
+      // The model has the defaults of the service itself.
+      if ('ParameterValue' in value && (value['Source'] ?? 'user') === 'user')
+        parameters.push([textAt(value, 'ParameterName'), textAt(value, 'ParameterValue')]);
+      if (!inventory.groups.includes(group)) inventory.groups.push(group);
+    } else for (const child of Object.values(value)) visit(child, depth + 1);
+  };
+  const group = { source, name: null, parameters: {} };
+  visit(node, 0);
+  group.parameters = Object.fromEntries(parameters);
+}
+
+function commonOf(record: DraftMap, source: string) {
+  return {
+    source,
+    engine: textAt(record, 'Engine'),
+    version: textAt(record, 'EngineVersion'),
+    storage: {
+      type: textAt(record, 'StorageType'),
+      gib: numberAt(record, 'AllocatedStorage') || null,
+      iops: numberAt(record, 'Iops') || null,
+      throughput: numberAt(record, 'StorageThroughput') || null,
+    },
+  };
+}
+
+function identifiersAt(record: DraftMap, key: string): string[] {
+  return [record[key] ?? []].flat().map((each) => identifierOf(textAt(each)));
+}
+
+function memberOf(record: DraftMap): Member {
+  return {
+    id: textAt(record, 'DBInstanceIdentifier'),
+    isWriter: record['IsClusterWriter'] === true,
+    tier: numberAt(record, 'PromotionTier'),
+  };
+}
+
+function instanceOf(record: DraftMap, source: string): DbInstance {
+  const upstream =
+    textAt(record, 'ReadReplicaSourceDBInstanceIdentifier') ||
+    textAt(record, 'ReadReplicaSourceDBClusterIdentifier');
+  return {
+    ...commonOf(record, source),
+    ...memberOf(record),
+    instanceClass: textAt(record, 'DBInstanceClass'),
+    parameterGroup: textAt(listAt(record, 'DBParameterGroups')[0], 'DBParameterGroupName'),
+    replicaOf: identifierOf(upstream),
+    replicas: [
+      ...identifiersAt(record, 'ReadReplicaDBInstanceIdentifiers'),
+      ...identifiersAt(record, 'ReadReplicaDBClusterIdentifiers'),
+    ],
+    cluster: textAt(record, 'DBClusterIdentifier'),
+    isMultiAz: /^true$/i.test(textAt(record, 'MultiAZ')),
+    zone: textAt(record, 'AvailabilityZone'),
+    standbyZone: textAt(record, 'SecondaryAvailabilityZone'),
+  };
+}
+
+function addCluster(record: DraftMap, source: string, { clusters }: Inventory): void {
+  const scaling =
+    at(record, 'ServerlessV2ScalingConfiguration') ?? at(record, 'ScalingConfigurationInfo');
+  clusters.push({
+    ...commonOf(record, source),
+    id: textAt(record, 'DBClusterIdentifier'),
+    instanceClass: textAt(record, 'DBClusterInstanceClass'),
+    parameterGroup: textAt(record, 'DBClusterParameterGroup'),
+    replicaOf: identifierOf(textAt(record, 'ReplicationSourceIdentifier')),
+    replicas: identifiersAt(record, 'ReadReplicaIdentifiers'),
+    members: listAt(record, 'DBClusterMembers').map(memberOf),
+    maxCapacity: numberAt(scaling, 'MaxCapacity'),
+  });
+}

@@ -1,0 +1,128 @@
+/** Reads the RDS resources of Terraform's AWS provider. Only the attributes named here are read. */
+import type { Draft } from '../../draft.ts';
+import { listOf } from '../../notes.ts';
+import { at, listAt, numberAt, textAt } from '../documents.ts';
+import { identifierOf, inventoryOf } from './inventory.ts';
+import { referredBy, resourcesOf, type TerraformResource } from './terraform-resources.ts';
+
+const INSTANCE = 'aws_db_instance';
+const CLUSTER = 'aws_rds_cluster';
+const MEMBER = 'aws_rds_cluster_instance';
+const GROUP = 'aws_db_parameter_group';
+const CLUSTER_GROUP = 'aws_rds_cluster_parameter_group';
+
+/** Resources that change how many servers there are, or how clients reach them. */
+const UNMODELLED = ['aws_db_proxy', 'aws_rds_global_cluster', 'aws_rds_cluster_endpoint'];
+
+/** Returns the identifier of the resource of one of `types` that an attribute names, or ''. */
+type Link = (from: TerraformResource, attribute: string, ...types: string[]) => string;
+
+export function readTerraform(root: unknown, source: string, draft: Draft): void {
+  const resources = resourcesOf(root);
+  const { instances, clusters, groups } = inventoryOf(draft);
+  const link = linker(resources, source, draft);
+  for (const resource of resources) {
+    const { type, values } = resource;
+    if (type === INSTANCE || type === MEMBER) {
+      const groupKey = type === MEMBER ? 'db_parameter_group_name' : 'parameter_group_name';
+      instances.push({
+        ...commonOf(resource, source),
+        instanceClass: textAt(values, 'instance_class'),
+        parameterGroup: link(resource, groupKey, GROUP),
+        replicaOf: link(resource, 'replicate_source_db', INSTANCE, CLUSTER),
+        cluster: type === MEMBER ? link(resource, 'cluster_identifier', CLUSTER) : '',
+        isMultiAz: values['multi_az'] === true,
+        isWriter: values['writer'] === true,
+        tier: numberAt(values, 'promotion_tier'),
+        zone: textAt(values, 'availability_zone'),
+        standbyZone: '',
+      });
+    } else if (type === CLUSTER) {
+      const [scaling] = [
+        ...listAt(values, 'serverlessv2_scaling_configuration'),
+        ...listAt(values, 'scaling_configuration'),
+      ];
+      clusters.push({
+        ...commonOf(resource, source),
+        instanceClass: textAt(values, 'db_cluster_instance_class'),
+        parameterGroup: link(resource, 'db_cluster_parameter_group_name', CLUSTER_GROUP),
+        replicaOf: link(resource, 'replication_source_identifier', INSTANCE, CLUSTER),
+        members: textsAt(values, 'cluster_members').map((id) => ({
+          id,
+          isWriter: false,
+          tier: null,
+        })),
+        maxCapacity: numberAt(scaling, 'max_capacity'),
+      });
+    } else if (type === GROUP || type === CLUSTER_GROUP) {
+      const pairs = listAt(values, 'parameter').map((each) => [each['name'], each['value']]);
+      groups.push({ source, name: idOf(resource), parameters: Object.fromEntries(pairs) });
+    }
+  }
+  const lost = resources.filter(
+    ({ type, values }) => UNMODELLED.includes(type) || values['service_namespace'] === 'rds',
+  );
+  const names = [...new Set(lost.map(({ type, name }) => `${type}.${name}`))];
+  if (names.length > 0) draft.notes.warning(source, `not simulated: ${listOf(names)}`);
+}
+
+function textsAt(values: unknown, key: string): string[] {
+  return [at(values, key) ?? []].flat().map((each) => identifierOf(textAt(each)));
+}
+
+/** The name in AWS, or one made from the resource's address if AWS is yet to choose it. */
+function idOf({ type, name, modules, index, values }: TerraformResource): string {
+  const own = { [CLUSTER]: 'cluster_identifier', [GROUP]: 'name', [CLUSTER_GROUP]: 'name' }[type];
+  const calls = modules.flatMap((call) => call.split(/[[\]"]/));
+  const address = [...calls, name, index, type === CLUSTER_GROUP ? 'cluster' : ''];
+  return textAt(values, own ?? 'identifier') || address.filter(Boolean).join('-');
+}
+
+function commonOf(resource: TerraformResource, source: string) {
+  const { values } = resource;
+  const iops = numberAt(values, 'iops') || null;
+  // The provider's default; a replica without a size takes the storage of its source.
+  const gib = numberAt(values, 'allocated_storage') || null;
+  const usual = gib === null ? '' : iops === null ? 'gp2' : 'io1';
+  return {
+    source,
+    id: idOf(resource),
+    engine: textAt(values, 'engine'),
+    version: textAt(values, 'engine_version_actual') || textAt(values, 'engine_version'),
+    replicas: textsAt(values, 'replicas'),
+    storage: {
+      ...{ type: textAt(values, 'storage_type') || usual, gib, iops },
+      throughput: numberAt(values, 'storage_throughput') || null,
+    },
+  };
+}
+
+function linker(resources: readonly TerraformResource[], source: string, draft: Draft): Link {
+  return (from, attribute, ...types) => {
+    const candidates = resources.filter(({ type }) => types.includes(type));
+    const known = textAt(from.values, attribute);
+    if (known !== '') {
+      const target = candidates.find(({ values }) => [values['id'], values['arn']].includes(known));
+      return target ? idOf(target) : identifierOf(known);
+    }
+    // A parameter group's name is also unknown where the configuration gives none.
+    const isGroup = attribute.endsWith('group_name');
+    const isSet =
+      attribute in from.expressions ||
+      attribute === 'cluster_identifier' ||
+      (!isGroup && from.unknown[attribute] === true);
+    if (attribute in from.values || !isSet) return '';
+    const fitting = candidates.filter(({ values, unknown }) =>
+      isGroup
+        ? !('name' in values) && /postgres|^$/.test(textAt(values, 'family'))
+        : !values['replicate_source_db'] && unknown['replicate_source_db'] !== true,
+    );
+    const exact = referredBy(from, attribute, candidates);
+    const found = exact?.isGuessed ? referredBy(from, attribute, fitting) : exact;
+    if (found === null) return isGroup ? '' : 'a database outside the plan';
+    const id = idOf(found.resource);
+    const text = `${attribute} of ${idOf(from)}, which is known only after apply, is ${id}`;
+    if (found.isGuessed) draft.notes.guessed(source, text);
+    return id;
+  };
+}

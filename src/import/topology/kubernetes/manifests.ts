@@ -1,0 +1,90 @@
+/** Reads Kubernetes manifests: the first cluster of a supported operator, with its pooler. */
+import { type Draft, isMap } from '../../draft.ts';
+import { listOf } from '../../notes.ts';
+import { ImportError, positionAt, type Reader } from '../../reader.ts';
+import { documentsOf, isYamlWith, mapAt, textAt } from '../documents.ts';
+import { isCloudNativePg, readCloudNativePg, readPooler } from './cloudnative-pg.ts';
+import { readCrunchy } from './crunchy.ts';
+import type { Resource } from './resource.ts';
+import { readZalando } from './zalando.ts';
+
+const RESOURCES = new WeakMap<Draft, Resource[]>();
+const HELM_ACTION = /^[^#\n]*?\{\{-?\s*(?:\$?\.(?:Values|Release)|include|toYaml)\b/m;
+const RENDER = 'import the output of `helm template` or `kubectl kustomize`';
+
+export const manifestReader: Reader = {
+  kind: 'a manifest of the CloudNativePG, Zalando or Crunchy operator',
+  recognizes: (file) =>
+    isYamlWith(file, /(?:^"?|[{,]\s*"?)apiVersion"?\s*:/m) && /\bkind"?\s*:/.test(file.text),
+  read(file, draft) {
+    const action = HELM_ACTION.exec(file.text);
+    if (action !== null) {
+      const at = positionAt(file.text, action.index + action[0].lastIndexOf('{{'));
+      throw new ImportError(file.name, `is a Helm template; ${RENDER}`, at);
+    }
+    const found = documentsOf(file).flatMap((document) => resourcesIn(document, file.name));
+    RESOURCES.set(draft, [...(RESOURCES.get(draft) ?? []), ...found]);
+  },
+  finish: (draft) => readResources(RESOURCES.get(draft) ?? [], draft),
+};
+
+/** A List stands for its items. */
+function resourcesIn(document: unknown, source: string): Resource[] {
+  if (!isMap(document)) return [];
+  const { items } = document;
+  if (Array.isArray(items)) return items.flatMap((item) => resourcesIn(item, source));
+  const [name, namespace] = ['name', 'namespace'].map((key) => textAt(document, 'metadata', key));
+  const [api, kind] = [textAt(document, 'apiVersion'), textAt(document, 'kind')];
+  return [{ source, api, kind, name: name!, namespace: namespace!, spec: mapAt(document, 'spec') }];
+}
+
+function operatorOf(resource: Resource): ((cluster: Resource, draft: Draft) => void) | null {
+  const { api, kind } = resource;
+  if (kind === 'Cluster' && isCloudNativePg(resource)) return readCloudNativePg;
+  if (kind === 'postgresql' && api.startsWith('acid.zalan.do/')) return readZalando;
+  if (kind === 'PostgresCluster' && api.startsWith('postgres-operator.crunchydata.com/'))
+    return readCrunchy;
+  return null;
+}
+
+function readResources(resources: readonly Resource[], draft: Draft): void {
+  if (resources.length === 0) return;
+  const clusters = resources.filter((each) => operatorOf(each) !== null);
+  const poolers = resources.filter((each) => each.kind === 'Pooler' && isCloudNativePg(each));
+  const [cluster] = clusters;
+  const main = cluster ?? poolers[0];
+  if (main === undefined) throw unsupported(resources);
+  if (draft.keys(['servers']).length > 0) {
+    draft.notes.warning(main.source, 'is left out: another file already lists the servers');
+    return;
+  }
+  if (cluster !== undefined) operatorOf(cluster)!(cluster, draft);
+  const pooler = readPooler(poolers, cluster, draft);
+  for (const source of new Set(resources.map((each) => each.source))) {
+    const others = resources.filter(
+      (each) => each.source === source && each !== cluster && each !== pooler,
+    );
+    const matters = (each: Resource) =>
+      clusters.includes(each) || poolers.includes(each) || each.kind === 'OperatorConfiguration';
+    const [lost, rest] = [others.filter(matters), others.filter((each) => !matters(each))];
+    const why = 'a scenario gets the first cluster and its pooler for writes';
+    if (lost.length > 0) draft.notes.warning(source, `left out: ${titlesOf(lost)}; ${why}`);
+    if (rest.length > 0) draft.notes.ignored(source, `other resources: ${titlesOf(rest)}`);
+  }
+}
+
+function titlesOf(resources: readonly Resource[]): string {
+  return listOf(resources.map(({ kind, name }) => `${kind} ${name}`.trim()));
+}
+
+function unsupported(resources: readonly Resource[]): ImportError {
+  const isIndirect = resources.some(({ kind }) =>
+    /^(?:HelmRelease|HelmChart|Application|Kustomization)$/.test(kind),
+  );
+  const fix = isIndirect
+    ? RENDER
+    : 'add the manifest of the Cluster (CloudNativePG), postgresql (Zalando) or PostgresCluster ' +
+      "(Crunchy); for other deployments, give patroni.yml, postgresql.conf or the server's URL";
+  const why = `has no cluster of a supported operator, only ${titlesOf(resources)}`;
+  return new ImportError(resources[0]!.source, `${why}; ${fix}`);
+}

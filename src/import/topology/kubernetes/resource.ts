@@ -1,0 +1,39 @@
+/** The parts that the operators' resources have in common: counts, pods and volumes. */
+import type { DraftMap } from '../../draft.ts';
+import { ImportError } from '../../reader.ts';
+import { MOST_SERVERS } from '../cluster.ts';
+import { kubernetesQuantity, type Resources } from '../containers.ts';
+import { textAt } from '../documents.ts';
+
+export interface Resource {
+  readonly source: string;
+  readonly api: string;
+  readonly kind: string;
+  readonly name: string;
+  /** Empty if the manifest leaves it to kubectl. */
+  readonly namespace: string;
+  readonly spec: DraftMap;
+}
+
+/** Returns a number of pods. Throws `ImportError`, naming `key`, if the value is not one. */
+export function podCount(source: string, key: string, value: unknown, least = 1): number {
+  const count = typeof value === 'string' || typeof value === 'number' ? Number(value) : Number.NaN;
+  if (Number.isInteger(count) && count >= least && count <= MOST_SERVERS) return count;
+  throw new ImportError(source, `${key} must be a number from ${least} to ${MOST_SERVERS}`);
+}
+
+/** The limits and requests of a container, with one disk as large as all `volumes` together. */
+export function podResources(resources: unknown, volumes: readonly string[]): Resources {
+  const [limits, requested] = ['limits', 'requests'].map((key) => ({
+    cpus: kubernetesQuantity(textAt(resources, key, 'cpu')),
+    memory: kubernetesQuantity(textAt(resources, key, 'memory')),
+  }));
+  const sizes = volumes.map((size) => kubernetesQuantity(size) ?? 0);
+  const disk = sizes[0] ? sizes.reduce((sum, size) => sum + size) : null;
+  return { ...limits!, requested: requested!, disk };
+}
+
+/** The size that the spec of a PersistentVolumeClaim asks for; empty if there is none. */
+export function claimedSize(claim: unknown): string {
+  return textAt(claim, 'resources', 'requests', 'storage');
+}

@@ -1,0 +1,97 @@
+/** Recognizes well-known files that cannot be imported, and says what to give instead. */
+import { ImportError, type SourceFile } from '../reader.ts';
+import { firstLineOf, isYamlWith } from './documents.ts';
+
+const SERVER = "the server's postgres:// URL";
+const DESCRIBE = 'import the output of `aws rds describe-db-instances` and `describe-db-clusters`';
+const SHOW = 'import the output of `terraform show -json`, for the state or for a saved plan';
+
+const HCL_BLOCK =
+  /^(?:(?:resource|data|module|variable|provider|output)\s+"[^"]*"[^={]*|terraform\s*|locals\s*)\{/;
+const LOG_LINE =
+  /^\W?(?:\d{4}-\d\d-\d\d|[A-Z][a-z]{2} +\d|timestamp"|LOG:).*\b(?:LOG|FATAL|ERROR|STATEMENT)[:,"]|^LOG: {2}/m;
+const HELM_KEYS =
+  /^(?:(?:full)?nameOverride|replicaCount|architecture|readReplicas|global|postgresql-ha|cluster):/im;
+
+interface Known {
+  readonly what: string;
+  readonly fix: string;
+  matches(file: SourceFile, head: string): boolean;
+}
+
+const KNOWN: readonly Known[] = [
+  {
+    what: 'Terraform source, whose variables and modules only Terraform can evaluate',
+    fix: SHOW,
+    matches: (file) =>
+      /\.(?:tf|tfvars|tofu|hcl)(?:\.json)?$/.test(file.name) || HCL_BLOCK.test(firstLineOf(file)),
+  },
+  {
+    what: "Terraform's text output or log",
+    fix: SHOW,
+    matches: (_, head) =>
+      /^Terraform (?:will perform|used the selected)|"@module":\s*"terraform\.ui"/m.test(head),
+  },
+  {
+    what: 'a CloudFormation template',
+    fix: DESCRIBE,
+    matches: (file) => isYamlWith(file, /AWSTemplateFormatVersion|\bType"?\s*:\s*["']?AWS::/),
+  },
+  {
+    what: 'the text or table output of the AWS CLI',
+    fix: 'run the command again with `--output json`',
+    matches: (_, head) => /^DB(?:INSTANCES|CLUSTERS)\t|^\|\s+DescribeDB\w+\s+\|/m.test(head),
+  },
+  {
+    what: 'a server log',
+    fix: `give an export of pg_stat_statements and \`pg_dump --schema-only\`, or ${SERVER}`,
+    matches: (_, head) => LOG_LINE.test(head.split('\n', 3).join('\n')),
+  },
+  {
+    what: 'part of a Helm chart, such as its values',
+    fix:
+      'import the output of `helm template` if the chart deploys a cluster of the CloudNativePG, ' +
+      `Zalando or Crunchy operator; otherwise give postgresql.conf, patroni.yml or ${SERVER}`,
+    matches: (file) =>
+      /(?:^|[/\\._-])(?:values[\w.-]*|Chart)\.ya?ml$/.test(file.name) ||
+      isYamlWith(file, HELM_KEYS),
+  },
+  {
+    what: 'a kustomization',
+    fix: 'import the output of `kubectl kustomize`',
+    matches: ({ name }) => /kustomization\.ya?ml$/.test(name),
+  },
+  {
+    what: 'a description of a Cloud SQL or Azure server',
+    fix: `give ${SERVER}, with --cores and --memory`,
+    matches: (_, head) => /sql#instance|Microsoft\.DBforPostgreSQL/.test(head),
+  },
+  {
+    what: 'an Ansible playbook or a template',
+    fix: 'give the patroni.yml, haproxy.cfg, pgbouncer.ini and postgresql.conf that it writes',
+    matches: ({ name }, head) =>
+      name.endsWith('.j2') || (/\.ya?ml$/.test(name) && /^[- ] hosts:/m.test(head)),
+  },
+  {
+    what: 'a Dockerfile',
+    fix: `give docker-compose.yml, postgresql.conf or ${SERVER}`,
+    matches: ({ name }) => /(?:^|[/\\.])(?:Docker|Container)file$/.test(name),
+  },
+  {
+    what: 'the configuration of a tool whose files are not read',
+    fix: `import postgresql.conf or ${SERVER}, and add the tool's section to the scenario`,
+    matches: ({ name }) => /(?:pgpool|repmgr|odyssey)\.conf$|proxysql\.cnf$/.test(name),
+  },
+  {
+    what: 'a file of access rules, which an import does not need',
+    fix: `give postgresql.conf or ${SERVER}`,
+    matches: ({ name }) => /pg_(?:hba|ident)\.conf$|userlist\.txt$/.test(name),
+  },
+];
+
+/** Throws `ImportError` with advice if the file is of a known kind that has no reader. */
+export function rejectUnsupported(file: SourceFile): void {
+  const head = file.text.slice(0, 4000);
+  const known = KNOWN.find((each) => each.matches(file, head));
+  if (known !== undefined) throw new ImportError(file.name, `is ${known.what}; ${known.fix}`);
+}
