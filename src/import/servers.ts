@@ -4,6 +4,7 @@ import { GIB } from '../hardware/sizes.ts';
 import { counted } from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
+import { parseSize, writeSize } from '../scenario/units.ts';
 import { type Draft, scenarioName } from './draft.ts';
 import { applyHardware, type GivenHardware } from './hardware.ts';
 import { MARKS } from './notes.ts';
@@ -41,7 +42,23 @@ export function completeServers(
       guessHardware(draft, settings, busyCores, given);
     draft.set([...path, 'hardware'], 'db');
   }
+  if (given.memory === undefined && given.instance === undefined)
+    fitSharedBuffers(draft, Number(settings.get('shared_buffers') ?? 0));
   applyHardware(draft, given);
+}
+
+/** A server cannot start with more shared_buffers than memory, so the real memory must be more. */
+function fitSharedBuffers(draft: Draft, sharedBuffers: number): void {
+  for (const name of draft.keys(['hardware'])) {
+    const path = ['hardware', name, 'memory'];
+    const written = String(draft.get(path));
+    const memory = parseSize(written);
+    if (!memory.ok || memory.value > sharedBuffers) continue;
+    const size = writeSize(4 * sharedBuffers);
+    draft.set(path, size, `${MARKS.guessed}: four times shared_buffers`);
+    const why = `shared_buffers does not fit in the ${written} of the hardware ${name}`;
+    draft.notes.warning('', `${why}, so it gets ${size}; give the real size with --memory`);
+  }
 }
 
 /** Postgres does not report its machine; shared_buffers is usually a quarter of the memory. */

@@ -72,6 +72,15 @@ describe('Kubernetes operators', () => {
     expect(tps()).toBeGreaterThan(0);
   });
 
+  test('a default memory limit gives way to shared_buffers', async () => {
+    const spec = { numberOfInstances: 1, postgresql: { parameters: { shared_buffers: '1GB' } } };
+    const { written, notes } = await imported(
+      resource('acid.zalan.do/v1', 'postgresql', 'z', spec),
+    );
+    expect(written.hardware.db.memory).toBe('4GB');
+    expect(notes).toContain('warning: shared_buffers does not fit in the 500MB');
+  });
+
   test("Crunchy's cluster has no slots, its own ttl and hardware for each set", async () => {
     const set = (name, replicas, cpu) => ({ name, replicas, resources: { limits: { cpu } } });
     const { written, notes, settings, tps } = await imported(
