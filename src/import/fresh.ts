@@ -11,6 +11,7 @@ import { measuredValues, type ServerCounters } from './measured.ts';
 import type { Note } from './notes.ts';
 import { ImportError, type SourceFile } from './reader.ts';
 import { combine } from './statements/counters.ts';
+import { LIST_MARK } from './statements/lists.ts';
 import { statementsReader } from './statements/reader.ts';
 import { selectStatements } from './statements/selection.ts';
 import { prepareStatement } from './statements/text.ts';
@@ -110,7 +111,10 @@ function countersOf(
   for (const statement of selection.statements) {
     // The import adds a table's schema where the application relies on its search_path.
     const shape = shapeOf(statement.sql);
-    const key = keys.get(shape) ?? bare.get(unqualified(shape));
+    const isSameButForLists = ([other]: [string, unknown]) =>
+      statement.hasGuessedList && anyLength(other) === anyLength(unqualified(shape));
+    const key =
+      keys.get(shape) ?? bare.get(unqualified(shape)) ?? [...bare].find(isSameButForLists)?.[1];
     if (!key) continue;
     named.set(key, named.has(key) ? combine(named.get(key)!, statement) : statement);
   }
@@ -130,11 +134,16 @@ function countersOf(
 
 /** A statement's tokens without its values and the case of its words. */
 function shapeOf(sql: string): string {
-  const scanned = scanSql(sql);
+  const scanned = scanSql(sql.replaceAll(LIST_MARK, ', $$1'));
   const words = (scanned.ok ? scanned.value : []).map(({ text }) =>
     /^(?:\$?\d|true$|false$|null$)/i.test(text) ? '?' : text.toLowerCase().replaceAll('"', ''),
   );
   return words.join(' ');
+}
+
+/** Gives all lists of several values in a shape the same length. */
+function anyLength(shape: string): string {
+  return shape.replace(/\?(?: , \?)+/g, '? , ?');
 }
 
 function unqualified(shape: string): string {

@@ -267,6 +267,11 @@ function noteStatements({ activity, statements: named, transactions }: ServerLoa
   const isSampled = statements.some(({ intervals }) => intervals !== undefined);
   const basis = isSampled ? 'the calls that kept step' : 'call and commit counts';
   notes.guessed(source, `their grouping into ${grouped}, from ${basis}`);
+  const lists = statements.filter(({ hasGuessedList }) => hasGuessedList).length;
+  if (lists > 0) {
+    const what = `the length of the lists that the server shortened in ${counted(lists, 'statement')}`;
+    notes.guessed(source, `${what}: the rows per call for primary keys, otherwise fitted from 10`);
+  }
   const limits = statements.filter(({ hasGuessedLimit }) => hasGuessedLimit).length;
   if (limits > 0) {
     notes.guessed(

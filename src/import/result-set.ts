@@ -1,11 +1,12 @@
-/** Reads the result of a query that was saved as CSV, TSV or JSON. */
+/** Reads the result of a query that was saved as CSV, TSV or JSON, or as psql prints it. */
 import { parse } from 'csv-parse/sync';
+import { psqlHeadings, readPsqlTable } from './psql-table.ts';
 import { ImportError, positionAt, type SourceFile } from './reader.ts';
 
 /** A record by lower-case column name. Null and missing values are empty strings. */
 export interface ResultRow {
   readonly values: ReadonlyMap<string, string>;
-  /** The line on which a CSV record starts; null in JSON. */
+  /** The line on which the record starts; null in JSON. */
   readonly line: number | null;
   /** The position among the records, from 1. */
   readonly number: number;
@@ -23,14 +24,29 @@ const MAX_TITLE_LINES = 10;
 
 /** Whether a file is a result set with all these columns, judged by its beginning. */
 export function hasColumns({ text }: SourceFile, required: readonly string[]): boolean {
-  if (!isJson(text)) return findHeader(text, required) !== null;
+  if (!isJson(text)) return isPsqlTable(text, required) || findHeader(text, required) !== null;
   const head = text.slice(0, 1_000_000);
   return required.every((name) => new RegExp(`"${name}"\\s*:`, 'i').test(head));
 }
 
 /** Reads a file for which `hasColumns` holds. */
 export function readResultSet(file: SourceFile, required: readonly string[]): ResultSet {
-  return isJson(file.text) ? readJson(file, required) : readCsv(file, required);
+  if (isJson(file.text)) return readJson(file, required);
+  if (!isPsqlTable(file.text, required)) return readCsv(file, required);
+  const rows = readPsqlTable(file).map(({ cells, line }, at) => {
+    const values = new Map(cells.map(([heading, value]) => [columnName(heading), value.trim()]));
+    const row = { values, line, number: at + 1 };
+    const missing = required.find((name) => !values.has(name));
+    if (missing) throw rowError(file, row, `the record has no ${missing}; paste it whole`);
+    return row;
+  });
+  return { rows, delimiter: '|' };
+}
+
+/** Whether a text is psql's aligned or expanded output, with all these columns. */
+export function isPsqlTable(text: string, required: readonly string[]): boolean {
+  const names = psqlHeadings(text)?.map(columnName);
+  return names !== undefined && required.every((name) => names.includes(name));
 }
 
 /** An error in one record, located by its line or its number. */

@@ -3,8 +3,11 @@
 import { findSetting, POSTGRES_VERSIONS } from '../postgres/guc/settings.ts';
 import { INCLUDES, readSettingsText } from '../postgres/guc/settings-text.ts';
 import type { Draft } from './draft.ts';
+import { listOf } from './notes.ts';
 import { ImportError, positionAt, type Reader, type SourceFile } from './reader.ts';
-import { hasColumns, readResultSet, rowError } from './result-set.ts';
+import { hasColumns, isPsqlTable, readResultSet, rowError } from './result-set.ts';
+import { isUsed } from './settings.ts';
+import { isServiceSetting } from './settings-services.ts';
 import { noteStandbySetting } from './topology/standbys.ts';
 
 /** A row of pg_settings. SHOW ALL has no `source`. */
@@ -14,18 +17,35 @@ export interface SettingRow {
   readonly source: string | null;
 }
 
-/** Values that the server computes, or that apply only to the session that read them. */
-const NOT_CONFIGURED = ['override', 'client', 'session', 'user', 'database user'];
+/** Values that apply only to the session that read them, or to its role. */
+const OF_SESSION = ['client', 'session', 'user', 'database user'];
+/** Values that nobody configured. The server computes those with the source `override`. */
+const NOT_CONFIGURED = ['default', 'override'];
+/** The choices of initdb have one of those sources, whatever their value. */
+const OF_INITDB = ['data_checksums', 'wal_segment_size'];
 const REQUIRED = ['name', 'setting'];
 
-export function addSettingRow(draft: Draft, source: string, row: SettingRow): void {
-  const { name, setting } = row;
-  if (name === 'server_version' && /^\d+/.test(setting))
-    draft.version = Number.parseInt(setting, 10);
-  if (name === 'server_version_num') draft.version = Math.floor(Number(setting) / 10_000) || null;
-  if (NOT_CONFIGURED.includes(row.source ?? '')) return;
-  // A number without a unit is in the setting's own unit, in postgresql.conf as in pg_settings.
-  if (row.source !== 'default') draft.setting(source, name, setting);
+/** Whether the value of the session that read a row hides the server's. */
+export function isMasked({ source }: SettingRow): boolean {
+  return OF_SESSION.includes(source ?? '');
+}
+
+export function addSettingRows(draft: Draft, source: string, rows: readonly SettingRow[]): void {
+  for (const row of rows) {
+    const { name, setting } = row;
+    if (name === 'server_version' && /^\d+/.test(setting))
+      draft.version = Number.parseInt(setting, 10);
+    if (name === 'server_version_num') draft.version = Math.floor(Number(setting) / 10_000) || null;
+    const isConfigured = !isMasked(row) && !NOT_CONFIGURED.includes(row.source ?? '');
+    // A number without a unit is in the setting's own unit, in postgresql.conf as in pg_settings.
+    if (isConfigured || OF_INITDB.includes(name) || isServiceSetting(name))
+      draft.setting(source, name, setting);
+  }
+  const masked = rows.filter((row) => isMasked(row) && isUsed(row.name)).map(({ name }) => name);
+  if (masked.length === 0) return;
+  const what = `the reading session or its role overrides ${listOf(masked)}`;
+  const fix = 'read the settings as another role, or add postgresql.conf to the sources';
+  draft.notes.warning(source, `${what}, which hides the server's value; ${fix}`);
 }
 
 /** No configuration file comes near this size, so a dump need not be read as one. */
@@ -57,8 +77,9 @@ export const settingsTextReader: Reader = {
   },
 };
 
-/** CSV and JSON, as opposed to psql's aligned table. */
+/** CSV, JSON, and psql's tables that say where each value comes from. */
 function isExport(file: SourceFile): boolean {
+  if (isPsqlTable(file.text, REQUIRED)) return isPsqlTable(file.text, ['source']);
   return hasColumns(file, REQUIRED) && !/^\s*name\s*\|/im.test(file.text);
 }
 
@@ -66,12 +87,15 @@ export const settingsTableReader: Reader = {
   kind: 'pg_settings or SHOW ALL as CSV or JSON, with the columns name and setting',
   recognizes: (file) => hasColumns(file, REQUIRED),
   read(file, draft) {
-    for (const row of readResultSet(file, REQUIRED).rows) {
+    const rows = readResultSet(file, REQUIRED).rows.map((row) => {
       const [name = '', setting = '', source = null] = ['name', 'setting', 'source'].map((column) =>
         row.values.get(column),
       );
       if (!/^[\w.$]+$/.test(name)) throw rowError(file, row, 'name is not the name of a setting');
-      addSettingRow(draft, file.name, { name, setting, source });
-    }
+      return { name, setting, source };
+    });
+    if (isPsqlTable(file.text, REQUIRED))
+      for (const { name, setting } of rows) noteStandbySetting(draft, file.name, name, setting);
+    addSettingRows(draft, file.name, rows);
   },
 };

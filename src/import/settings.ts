@@ -4,6 +4,7 @@ import { counted } from '../kernel/format.ts';
 import {
   defaultOf,
   findSetting,
+  isSettable,
   MODELLED,
   measureOf,
   POSTGRES_VERSIONS,
@@ -15,6 +16,7 @@ import { isFormula } from '../postgres/guc/settings-formula.ts';
 import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../sql/script/planner-settings.ts';
 import type { Draft } from './draft.ts';
 import { listOf } from './notes.ts';
+import { applyService } from './settings-services.ts';
 
 /** Only their presence matters to the model, and their text may hold credentials. */
 const COMMANDS = ['archive_command', 'archive_library', 'restore_command'];
@@ -23,6 +25,7 @@ const LOCAL = ['primary_slot_name', 'temp_tablespaces', 'recovery_min_apply_dela
 
 /** Sets the `postgresql` section. Returns the settings in it, in bytes and nanoseconds. */
 export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue> {
+  applyService(draft);
   const version = versionOf(draft);
   draft.set(['postgresql', 'version'], version);
   const chosen = new Map<string, SettingValue>();
@@ -34,8 +37,12 @@ export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue
       if (given.source !== source || name.startsWith('server_version')) continue;
       const fact = findSetting(name, version);
       const parsed = fact && parseSetting(fact, given.value);
-      if (fact?.internal || (parsed?.ok && isDefault(draft, fact!, parsed.value, version)))
-        continue;
+      if (parsed?.ok && isDefault(draft, fact!, parsed.value, version)) continue;
+      if (name === 'wal_segment_size' && parsed?.ok) {
+        const what = `wal_segment_size is ${spelled(fact!, parsed.value)}, but the model has 16MB`;
+        draft.notes.warning(source, `${what}, so it switches and archives segments at other times`);
+      }
+      if (fact && !isSettable(fact)) continue;
       if (fact === undefined || !isUsed(fact.name)) unused.push(name);
       else if (isFormula(fact, given.value)) {
         draft.set(['postgresql', name], given.value);
@@ -72,7 +79,8 @@ function versionOf({ version, notes }: Draft): number {
   return nearest;
 }
 
-function isUsed(name: string): boolean {
+/** Whether the model reads a setting. */
+export function isUsed(name: string): boolean {
   const isRead = Object.hasOwn(MODELLED, name) || PLANNER_SETTINGS.includes(name);
   return (isRead || name === PLAN_CACHE_MODE) && !LOCAL.includes(name);
 }

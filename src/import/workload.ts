@@ -49,6 +49,8 @@ export interface Activity {
   readonly lag?: number;
   /** The client connections at the time of the import; null if unknown. */
   readonly connections: number | null;
+  /** The calls by the OID of the role that made them; undefined for an export. */
+  readonly callsByRole?: ReadonlyMap<string, number>;
   /** The seconds from the start of the last completed checkpoint to the end of the period. */
   readonly sinceCheckpoint?: number;
 }

@@ -1,10 +1,12 @@
 /** The main job on real input: drive a real server, import it, run the scenario and compare. */
 import { execFileSync } from 'node:child_process';
+import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { readResultSet } from '../../src/import/result-set.ts';
 import { PGHERD } from '../helpers/program.ts';
 import { RealPostgres } from '../helpers/real-postgres.ts';
-import { fixture, Workspace } from './harness.ts';
+import { fixture, importTexts, Workspace } from './harness.ts';
 
 const TIMEOUT = 600_000;
 /** The stated accuracy of an imported scenario against the server's own counters. */
@@ -313,5 +315,154 @@ describe('a server that shows only a part', { timeout: TIMEOUT }, () => {
       expect.stringContaining('password authentication failed'),
     ]);
     expect(stderr).not.toContain('secret');
+  });
+});
+
+describe('statistics as the server keeps them', { timeout: TIMEOUT }, () => {
+  const RESET = 'SELECT pg_stat_statements_reset();';
+  const READS = 'SELECT note FROM depots WHERE id = 1;'.repeat(200);
+  const version = () => Number(server.sql('postgres', 'SHOW server_version_num')) / 10_000;
+
+  async function imported(login = MONITOR, more = { periodSeconds: 10 }) {
+    const { scenario, schema, notes } = await importTexts(
+      {},
+      { urls: [server.url('freight', login)], ...more },
+    );
+    const of = (kind) => notes.flatMap((each) => (each.kind === kind ? each.text : [])).join('\n');
+    return { ...parse(scenario), schema, warnings: of('warning'), ignored: of('ignored') };
+  }
+
+  beforeAll(() => {
+    server.sql('postgres', 'CREATE DATABASE freight');
+    server.sql(
+      'freight',
+      `CREATE EXTENSION pg_stat_statements;
+       CREATE TABLE depots (id int PRIMARY KEY, note text DEFAULT 'none');
+       CREATE TABLE trucks (id serial PRIMARY KEY, load int DEFAULT 0 CHECK (load >= 0));
+       CREATE INDEX ON trucks (abs(load));
+       CREATE TABLE trips (id int PRIMARY KEY, truck int REFERENCES trucks,
+         depot int REFERENCES depots);
+       CREATE VIEW heavy AS SELECT id FROM trucks WHERE load > 9;
+       CREATE STATISTICS trips_together ON truck, depot FROM trips;
+       CREATE ROLE driver;
+       GRANT SELECT ON ALL TABLES IN SCHEMA public TO monitor, driver;
+       BEGIN; INSERT INTO depots SELECT generate_series(1, 4000); COMMIT; ANALYZE depots;`,
+    );
+  });
+
+  test('rows are counted once, also when they arrive after ANALYZE', async () => {
+    const rows = async () => (await imported()).workload.statistics.depots.rows;
+    expect(await rows()).toBe(4000);
+    server.sql('freight', 'INSERT INTO depots SELECT generate_series(4001, 12000)');
+    await expect.poll(async () => Math.abs((await rows()) / 12_000 - 1)).toBeLessThan(0.05);
+  });
+
+  test("the settings are the application's, not those of the import's session", async () => {
+    server.sql(
+      'freight',
+      `ALTER DATABASE freight SET lock_timeout = '7s';
+       ALTER ROLE driver SET synchronous_commit = off;
+       ALTER ROLE driver SET statement_timeout = '3s';
+       ALTER ROLE driver IN DATABASE freight SET statement_timeout = '4s';
+       ALTER ROLE monitor IN DATABASE freight SET work_mem = '1MB';
+       ${RESET} SET ROLE driver; ${READS}`,
+    );
+    const { postgresql, warnings, ignored } = await imported();
+    expect(postgresql).toMatchObject({
+      lock_timeout: '7s',
+      statement_timeout: '4s',
+      synchronous_commit: 'off',
+    });
+    expect(postgresql.work_mem).toBeUndefined();
+    expect(warnings).toContain('overrides work_mem');
+    expect(ignored).toContain('trips_together');
+  });
+
+  test('a locked table costs only itself and what needs it', async () => {
+    const locker = new pg.Client(server.url('freight'));
+    await locker.connect();
+    try {
+      await locker.query('BEGIN; LOCK trucks');
+      const { schema, workload, warnings } = await imported();
+      expect(warnings).toContain('locks public.trucks');
+      expect(warnings).not.toContain('could not be read');
+      expect(schema).not.toMatch(/public\.trucks\b|heavy/);
+      expect(schema).toMatch(/trips_pkey[\s\S]*trips_depot_fkey/);
+      expect(workload.statistics.depots.rows).toBeGreaterThan(4000);
+      server.sql('postgres', 'CREATE DATABASE freight_copy');
+      server.sql('freight_copy', schema);
+    } finally {
+      await locker.end();
+    }
+  });
+
+  test('a receiver that replays nothing is no standby', async () => {
+    const receiver = new pg.Client({
+      connectionString: server.url('freight'),
+      application_name: 'vault',
+      replication: 'true',
+    });
+    await receiver.connect();
+    try {
+      const position = server.sql('postgres', 'SELECT pg_current_wal_flush_lsn()');
+      receiver.on('error', () => {});
+      receiver.query(`START_REPLICATION ${position}`).catch(() => {});
+      const state = "SELECT state FROM pg_stat_replication WHERE application_name = 'vault'";
+      await expect.poll(() => server.sql('postgres', state), { timeout: 60_000 }).toBe('streaming');
+      const { servers, ignored } = await imported();
+      expect(Object.keys(servers)).toEqual(['pg1']);
+      expect(ignored).toContain('vault');
+    } finally {
+      await receiver.end();
+    }
+  });
+
+  test('what hides statistics is named with its remedy', async () => {
+    server.sql(
+      'freight',
+      `ALTER TABLE depots ENABLE ROW LEVEL SECURITY;
+       CREATE SCHEMA closed; ALTER EXTENSION pg_stat_statements SET SCHEMA closed;`,
+    );
+    const { warnings } = await imported();
+    server.sql('freight', 'ALTER EXTENSION pg_stat_statements SET SCHEMA public');
+    expect(warnings).toMatch(/USAGE ON SCHEMA closed[\s\S]*depots.*BYPASSRLS/);
+  });
+
+  test('a reset of one database gives the period, or a warning before version 17', async () => {
+    const own = "(SELECT oid FROM pg_database WHERE datname = 'freight')";
+    const start = Date.now();
+    server.sql('freight', `SELECT pg_stat_statements_reset(0, ${own}, 0); ${READS}`);
+    const { measured, warnings } = await imported(MONITOR, {});
+    if (version() >= 17) expect(measured.period_seconds).toBeLessThan((Date.now() - start) / 1000);
+    else if (version() >= 14) expect(warnings).toContain('called with arguments');
+    else expect(measured.period_seconds).toBeUndefined();
+  });
+
+  test('evictions are reported', async () => {
+    expect((await imported()).warnings).not.toContain('evicted');
+    const columns = (n) => [...n.toString(2)].map((bit) => (bit === '1' ? '1' : '1.5'));
+    const distinct = Array.from({ length: 5100 }, (_, n) => `SELECT ${columns(n)};`);
+    server.sql('postgres', distinct.join(''));
+    expect((await imported()).warnings).toContain('evicted');
+  });
+
+  test.each([
+    [''],
+    ['border=2'],
+    ['linestyle=unicode'],
+    ['linestyle=unicode', 'border=2'],
+    ['format=wrapped', 'columns=40'],
+    ['expanded=on'],
+    ['expanded=on', 'border=2', 'linestyle=unicode'],
+    ['expanded=on', 'format=wrapped', 'columns=40'],
+  ])("psql's table is read like its CSV, format %#", (...options) => {
+    const query = `SET client_encoding = UTF8; SELECT * FROM (VALUES
+      (E'SELECT a ||\\n  b +\\n\\n  "名前"', 5, NULL), ('SELECT 1 | 2 +', 60, E'x\\ny'),
+      ('SELECT ' || repeat('long_name,', 9) || ' z', 700, '')) v (query, calls, more)`;
+    const read = (flags) => {
+      const text = server.run('psql', ['-Xq', ...flags, server.url('postgres')], query);
+      return readResultSet({ name: 'top', text }, ['query', 'calls']).rows.map((row) => row.values);
+    };
+    expect(read(options.flatMap((each) => (each ? ['-P', each] : [])))).toEqual(read(['--csv']));
   });
 });

@@ -1,15 +1,25 @@
 /** Reads pg_stat_statements for one database, with the period that its counters cover. */
+import { setTimeout } from 'node:timers/promises';
 import { formatPercentDown } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
 import { combine, countersOf, HIDDEN_QUERY, noteNested } from '../statements/counters.ts';
 import { weightOf } from '../statements/selection.ts';
-import type { Activity, StatementCounters } from '../workload.ts';
+import type { Activity } from '../workload.ts';
 import { type Connection, QueryError } from './connection.ts';
+import {
+  callsByRole,
+  type Entry,
+  noteEvictions,
+  noteYoungEntries,
+  overOnePeriod,
+} from './period.ts';
 import { entryKey, intervalsOf, watchCalls } from './watch.ts';
 
 export interface Sampling {
   /** Measure the load over this many seconds; null uses the counters since their last reset. */
   readonly sampleSeconds: number | null;
+  /** The seconds that the counters cover, if the user knows them. */
+  readonly periodSeconds?: number | null;
   readonly interrupted: AbortSignal;
 }
 
@@ -17,7 +27,9 @@ const EXTENSION = `
   SELECT extnamespace::regnamespace::text AS schema,
     EXISTS (SELECT FROM pg_class
       WHERE relnamespace = extnamespace AND relname = 'pg_stat_statements_info') AS has_info,
-    current_setting('pg_stat_statements.track', true) AS track
+    current_setting('pg_stat_statements.track', true) AS track,
+    current_setting('pg_stat_statements.max', true) AS max,
+    has_schema_privilege(extnamespace, 'USAGE') AS is_usable
   FROM pg_extension WHERE extname = 'pg_stat_statements'`;
 
 const LAST_CHECKPOINT =
@@ -27,24 +39,38 @@ interface Extension {
   schema: string;
   has_info: boolean;
   track: string | null;
+  max: string | null;
+  is_usable: boolean;
 }
 
 /** Times are seconds since the epoch, by the server's clock. */
 interface Clock {
   now: number;
-  since: number;
+  /** The last reset of all statements; null before version 14, as is `evictions`. */
+  since: number | null;
+  evictions: number | null;
   database_since: number | null;
   commits: number;
   rollbacks: number;
   connections: number;
 }
 
-interface Entry {
-  readonly isHere: boolean;
-  readonly isNested: boolean;
-  readonly counters: StatementCounters;
+interface Snapshot {
+  readonly entries: Map<string, Entry>;
+  readonly clock: Clock;
+  /** The share of pg_stat_statements.max that is in use. */
+  readonly fill: number;
 }
 
+/** The counters over one period, and the snapshot that ends it. */
+interface Period extends Pick<Activity, 'seconds' | 'transactions'> {
+  readonly entries: readonly Entry[];
+  readonly evictions: number | null;
+  readonly last: Snapshot;
+}
+
+/** The time for which calls are counted where the server does not record its last reset. */
+const PROBE_SECONDS = 2;
 /** A busy backend adds its commits to pg_stat_database this often. */
 const REPORT_SECONDS = 1;
 const NOT_PRELOADED = '55000';
@@ -53,14 +79,20 @@ const PRELOAD = 'add it to shared_preload_libraries, restart the server';
 export async function readActivity(
   server: Connection,
   draft: Draft,
-  { sampleSeconds, interrupted }: Sampling,
+  sampling: Sampling,
 ): Promise<Activity | null> {
+  const { sampleSeconds, interrupted } = sampling;
   const { label } = server;
   const { notes } = draft;
   const [extension] = await server.query<Extension>(EXTENSION);
   if (extension === undefined) {
     const fix = `${PRELOAD}, and run CREATE EXTENSION pg_stat_statements in this database`;
     notes.warning(label, `pg_stat_statements is not installed, so no statements were read; ${fix}`);
+    return null;
+  }
+  if (!extension.is_usable) {
+    const fix = `GRANT USAGE ON SCHEMA ${extension.schema} to this role`;
+    notes.warning(label, `pg_stat_statements is in a closed schema, so it was not read; ${fix}`);
     return null;
   }
   const first = await snapshot(server, extension).catch((error: unknown) => {
@@ -72,32 +104,13 @@ export async function readActivity(
     return null;
   });
   if (first === null) return null;
-  let { entries, clock } = first;
-  let seconds = clock.now - clock.since;
-  // The commit counter bounds the transactions only if it is at least as old as the statements'.
-  const isComparable = (clock.database_since ?? 0) <= clock.since + 0.02 * seconds;
-  let transactions = isComparable ? clock.commits + clock.rollbacks : null;
-  if (sampleSeconds !== null) {
-    const between = await watchCalls(server, extension, sampleSeconds, interrupted);
-    ({ entries, clock } = await snapshot(server, extension));
-    const series = [callsOf(first.entries), ...between, callsOf(entries)];
-    entries = difference(entries, first.entries);
-    for (const [key, entry] of entries) {
-      const intervals = intervalsOf(series.map((calls) => calls.get(key)));
-      entries.set(key, { ...entry, counters: { ...entry.counters, intervals } });
-    }
-    seconds = clock.now - first.clock.now;
-    // Each of the importer's own queries ends with a rollback.
-    const rollbacks = Math.max(0, clock.rollbacks - first.clock.rollbacks - between.length);
-    transactions = clock.commits - first.clock.commits + rollbacks;
-  } else if (!extension.has_info) {
-    const why = 'this pg_stat_statements does not record its last reset';
-    notes.guessed(
-      label,
-      `rates are means since the server started, as ${why}; --sample measures them`,
-    );
-  }
-  const all = [...entries.values()].filter(({ counters }) => counters.calls > 0);
+  const { entries, seconds, transactions, evictions, last } =
+    sampleSeconds === null
+      ? await sinceReset(server, extension, first, draft, sampling)
+      : await sampled(server, extension, first, sampleSeconds, interrupted);
+  const { clock } = last;
+  noteEvictions(notes, label, evictions, last.fill);
+  const all = entries.filter(({ counters }) => counters.calls > 0);
   const topLevel = all.filter(({ isNested }) => !isNested);
   const here = topLevel.filter(({ isHere }) => isHere).map(({ counters }) => counters);
   const others = topLevel.filter(({ isHere }) => !isHere).map(({ counters }) => counters);
@@ -118,22 +131,89 @@ export async function readActivity(
     statements: here,
     otherDatabases: others.filter(({ calls }) => calls > 1),
     ...(checkpoint && { sinceCheckpoint: clock.now - checkpoint.at }),
-    seconds: Math.max(seconds, 0.001),
+    callsByRole: callsByRole(all),
+    seconds: seconds === null ? null : Math.max(seconds, 0.001),
     transactions: transactions !== null && transactions > 0 ? transactions : null,
-    ...(sampleSeconds !== null && { lag: Math.min(1, REPORT_SECONDS / seconds) }),
+    ...(sampleSeconds !== null && { lag: Math.min(1, REPORT_SECONDS / seconds!) }),
     connections: clock.connections,
   };
 }
 
-async function snapshot(server: Connection, { schema, has_info: hasInfo }: Extension) {
-  const since = hasInfo
-    ? `(SELECT stats_reset FROM ${schema}.pg_stat_statements_info)`
-    : 'pg_postmaster_start_time()';
+async function sinceReset(
+  server: Connection,
+  extension: Extension,
+  last: Snapshot,
+  { notes }: Draft,
+  { periodSeconds = null, interrupted }: Sampling,
+): Promise<Period> {
+  const { now, evictions, database_since, commits, rollbacks } = last.clock;
+  let { since } = last.clock;
+  let entries: readonly Entry[] = [...last.entries.values()];
+  if (periodSeconds !== null) since = now - periodSeconds;
+  else if (since !== null) {
+    ({ since, entries } = overOnePeriod(entries, since, now));
+    noteYoungEntries(notes, server.label, entries, { since, now });
+  } else {
+    // The counters survive a restart, so the server's start says nothing about their age.
+    await setTimeout(1000 * PROBE_SECONDS, undefined, { signal: interrupted });
+    const later = await snapshot(server, extension);
+    const total = (each: Iterable<Entry>) =>
+      [...callsByRole(each).values()].reduce((sum, calls) => sum + calls, 0);
+    const rate = total(difference(later.entries, last.entries).values()) / (later.clock.now - now);
+    if (!(rate > 0)) return { entries, seconds: null, transactions: null, evictions, last };
+    since = now - total(entries) / rate;
+    const why = 'this pg_stat_statements does not record its last reset';
+    const what = `the period of the counters, from the calls in ${PROBE_SECONDS} s`;
+    notes.guessed(server.label, `${what}, as ${why}; give --sample or --period`);
+  }
+  const seconds = now - since;
+  // The commit counter bounds the transactions only if it is at least as old as the statements'.
+  const isComparable = (database_since ?? 0) <= since + 0.02 * seconds;
+  const transactions = isComparable ? commits + rollbacks : null;
+  return { entries, seconds, transactions, evictions, last };
+}
+
+async function sampled(
+  server: Connection,
+  extension: Extension,
+  first: Snapshot,
+  sampleSeconds: number,
+  interrupted: AbortSignal,
+): Promise<Period> {
+  const between = await watchCalls(server, extension, sampleSeconds, interrupted);
+  const last = await snapshot(server, extension);
+  const { now, since, evictions, commits } = last.clock;
+  if (since !== null && since > first.clock.now) {
+    // Everything was reset during the sample.
+    const entries = [...last.entries.values()];
+    return { entries, seconds: now - since, transactions: null, evictions, last };
+  }
+  const series = [callsOf(first.entries), ...between, callsOf(last.entries)];
+  const entries = [...difference(last.entries, first.entries)].map(([key, entry]) => {
+    const intervals = intervalsOf(series.map((calls) => calls.get(key)));
+    return { ...entry, counters: { ...entry.counters, intervals } };
+  });
+  // Each of the importer's own queries ends with a rollback.
+  const rollbacks = Math.max(0, last.clock.rollbacks - first.clock.rollbacks - between.length);
+  return {
+    entries,
+    seconds: now - first.clock.now,
+    transactions: commits - first.clock.commits + rollbacks,
+    evictions: evictions === null ? null : evictions - first.clock.evictions!,
+    last,
+  };
+}
+
+async function snapshot(server: Connection, extension: Extension): Promise<Snapshot> {
+  const { schema, has_info: hasInfo, max } = extension;
+  const info = (value: string) =>
+    hasInfo ? `(SELECT ${value} FROM ${schema}.pg_stat_statements_info)` : 'NULL';
   const rows = await server.query<Record<string, unknown>>(`
     SELECT s.*, dbid = (SELECT oid FROM pg_database WHERE datname = current_database()) AS is_here
     FROM ${schema}.pg_stat_statements s ORDER BY calls DESC, query`);
   const [clock] = await server.query<Clock>(`
-    SELECT date_part('epoch', clock_timestamp()) AS now, date_part('epoch', ${since}) AS since,
+    SELECT date_part('epoch', clock_timestamp()) AS now,
+      ${info("date_part('epoch', stats_reset)")} AS since, ${info('dealloc::float8')} AS evictions,
       date_part('epoch', stats_reset) AS database_since,
       xact_commit::float8 AS commits, xact_rollback::float8 AS rollbacks,
       numbackends - 1 AS connections
@@ -147,10 +227,12 @@ async function snapshot(server: Connection, { schema, has_info: hasInfo }: Exten
     entries.set(key, {
       isHere: row['is_here'] === true,
       isNested: row['toplevel'] === false,
+      role: String(row['userid']),
+      since: row['stats_since'] instanceof Date ? row['stats_since'].getTime() / 1000 : null,
       counters: known === undefined ? counters : combine(known, counters),
     });
   }
-  return { entries, clock: clock! };
+  return { entries, clock: clock!, fill: rows.length / Number(max ?? Infinity) };
 }
 
 function callsOf(entries: Map<string, Entry>): Map<string, number> {
@@ -162,7 +244,8 @@ function difference(after: Map<string, Entry>, before: Map<string, Entry>): Map<
   return new Map(
     [...after].map(([key, entry]) => {
       const earlier = before.get(key)?.counters;
-      if (earlier === undefined || earlier.calls > entry.counters.calls) return [key, entry];
+      const isNew = earlier === undefined || before.get(key)!.since !== entry.since;
+      if (isNew || earlier.calls > entry.counters.calls) return [key, entry];
       return [key, { ...entry, counters: combine(entry.counters, earlier, -1) }];
     }),
   );

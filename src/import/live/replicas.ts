@@ -4,15 +4,31 @@ import { counted } from '../../kernel/format.ts';
 import { type Draft, scenarioName } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { PRIMARY } from '../servers.ts';
+import { NEON_PROPOSER } from '../settings-services.ts';
 import { freeName } from '../topology/cluster.ts';
 import type { Connection } from './connection.ts';
 import type { StandbyLoad } from './loads.ts';
 
 /** `state` is null for a role without pg_read_all_stats; the name is visible to all. */
 const WALSENDERS = `
-  SELECT application_name AS name, slot_type AS slot
+  SELECT application_name AS name, slot_type AS slot,
+    CASE WHEN state IN ('catchup', 'streaming') THEN replay_lsn IS NOT NULL END AS replays
   FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid
   WHERE state IS DISTINCT FROM 'backup' ORDER BY 1`;
+
+interface Sender {
+  name: string | null;
+  slot: string | null;
+  /** Whether the receiver reports a replay position; null if that cannot be seen. */
+  replays: boolean | null;
+}
+
+/** The default names of backup tools, for a role that sees nothing else of them. */
+const BACKUP_TOOLS = /^(?:pg_receive(?:wal|xlog)|pg_basebackup|barman_\w+)$/;
+
+function isStandby({ name, replays }: Sender): boolean {
+  return name !== NEON_PROPOSER && (replays ?? !BACKUP_TOOLS.test(name ?? ''));
+}
 
 export async function readReplicas(server: Connection, draft: Draft): Promise<void> {
   const { label } = server;
@@ -22,9 +38,13 @@ export async function readReplicas(server: Connection, draft: Draft): Promise<vo
     const fix = "add the primary's URL to get the writes and the other standbys";
     notes.warning(label, `this server is a standby and is written as the primary; ${fix}`);
   }
-  const senders = await server.query<{ name: string | null; slot: string | null }>(WALSENDERS);
-  const standbys = senders.filter(({ slot }) => slot !== 'logical');
-  const logical = senders.length - standbys.length;
+  const senders = await server.query<Sender>(WALSENDERS);
+  const physical = senders.filter(({ slot }) => slot !== 'logical');
+  const standbys = physical.filter(isStandby);
+  const others = physical.filter((each) => !isStandby(each)).map(({ name }) => name || 'unnamed');
+  if (others.length > 0)
+    notes.ignored(label, `receivers of WAL that are not standbys: ${listOf(others)}`);
+  const logical = senders.length - physical.length;
   if (logical > 0) notes.ignored(label, counted(logical, 'logical replication connection'));
   if (standbys.length === 0) return;
   if (draft.keys(['servers']).length > 0) {

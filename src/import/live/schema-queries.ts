@@ -198,3 +198,11 @@ export const DEPENDENCIES = `
   FROM pg_depend d WHERE d.objid >= 16384 AND d.refobjid >= 16384 AND d.deptype = 'n'
   UNION SELECT 'pg_class:' || inhrelid, 'pg_class:' || inhparent FROM pg_inherits
   ORDER BY 1, 2`;
+
+/** The indexes, constraints and other parts of each table, in the form of `DEPENDENCIES`. */
+export const PARTS = `
+  SELECT CASE WHEN classid = 'pg_class'::regclass AND objid IN (SELECT seqrelid FROM pg_sequence)
+      THEN 'owner' ELSE classid::regclass::text END || ':' || objid AS id,
+    'pg_class:' || refobjid AS needs
+  FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid >= 16384 AND deptype = 'a'
+  UNION SELECT 'identity:' || oid, 'pg_class:' || oid FROM pg_class WHERE relreplident = 'f'`;

@@ -4,7 +4,9 @@ import { counted } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
 import { cleanDefinition } from '../dump/clean-definition.ts';
 import { checkSchemaSize } from '../dump/reader.ts';
+import { listOf } from '../notes.ts';
 import { type Connection, QueryError } from './connection.ts';
+import { DefinitionReader } from './locks.ts';
 import { DEFINITION_QUERIES, DEPENDENCIES, USER_RELATION } from './schema-queries.ts';
 
 const COUNTS = `
@@ -12,6 +14,8 @@ const COUNTS = `
     count(*) FILTER (WHERE relkind = 'f')::int AS foreign_tables,
     count(*) FILTER (WHERE relrowsecurity)::int AS secured
   FROM pg_class c WHERE ${USER_RELATION}`;
+
+const EXTENDED_STATISTICS = 'SELECT stxname AS name FROM pg_statistic_ext ORDER BY 1';
 
 export async function readSchema(server: Connection, draft: Draft): Promise<void> {
   const { label } = server;
@@ -26,15 +30,27 @@ export async function readSchema(server: Connection, draft: Draft): Promise<void
   }
   const definitions = new Map<string, string>();
   const found: string[] = [];
+  const reader = new DefinitionReader(server);
   for (const [kind, sql] of Object.entries(DEFINITION_QUERIES)) {
     try {
-      const rows = await server.query<{ id: string; sql: string }>(sql);
+      const rows = await reader.read(sql);
       for (const row of rows) definitions.set(row.id, row.sql);
       if (rows.length > 0) found.push(`${kind} ${rows.length}`);
     } catch (error) {
       if (!(error instanceof QueryError) || kind === 'tables') throw error;
       notes.warning(label, `${kind} could not be read and are missing: ${error.message}`);
     }
+  }
+  for (const id of reader.leftOut) definitions.delete(id);
+  if (reader.locked.size > 0) {
+    const what = `another session locks ${listOf([...reader.locked])}`;
+    const effect = 'left out, with the views and foreign keys that need it';
+    notes.warning(label, `${what}: ${effect}; import again when the lock is released`);
+  }
+  const extended = (await server.query<{ name: string }>(EXTENDED_STATISTICS)).map((s) => s.name);
+  if (extended.length > 0) {
+    const effect = 'the model takes their columns for independent';
+    notes.ignored(label, `extended statistics ${listOf(extended)}; ${effect}`);
   }
   const dependencies = await server.query<{ id: string; needs: string }>(DEPENDENCIES);
   let masked = 0;

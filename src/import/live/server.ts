@@ -2,23 +2,17 @@
 
 import { loadParser } from '../../sql/parse/parser.ts';
 import type { Draft } from '../draft.ts';
-import { addSettingRow, type SettingRow } from '../settings-readers.ts';
 import type { Sampling } from './activity.ts';
-import { type Connection, ConnectionError } from './connection.ts';
+import { type Connection, ConnectionError, type QueryError } from './connection.ts';
 import { attempt, loadsOf, withServers } from './loads.ts';
 import { placeStandbyLoads, readReplicas } from './replicas.ts';
 import { readSchema } from './schema.ts';
+import { readSettings } from './settings.ts';
 import { readStatistics } from './statistics.ts';
 
-/** `reset_val` is free of this session's SETs. Strings such as primary_conninfo are not read. */
-const SETTINGS = `
-  SELECT name, CASE source WHEN 'session' THEN 'default' ELSE source END AS source,
-    CASE WHEN name ~ '_command$' AND reset_val <> '' THEN 'set' ELSE reset_val END AS setting
-  FROM pg_settings
-  WHERE vartype <> 'string' OR name IN ('synchronous_standby_names', 'archive_command')
-  ORDER BY name`;
-
 const OLDEST_VERSION = 12;
+/** The SQLSTATE with which PgBouncer in statement mode rejects a transaction. */
+const PROTOCOL_VIOLATION = '08P01';
 
 /** Of standbys, only the statements are read. */
 export function readServers(
@@ -35,9 +29,7 @@ export function readServers(
     if (other !== undefined) draft.notes.ignored(label, `statements, since ${other} has them`);
     const { primary, standbys } = await loadsOf(other ? [] : servers, draft, sampling);
     draft.workload.activity ??= primary;
-    await attempt(server, draft, 'the settings', async () => {
-      for (const row of await server.query<SettingRow>(SETTINGS)) addSettingRow(draft, label, row);
-    });
+    await attempt(server, draft, 'the settings', () => readSettings(server, draft));
     await attempt(server, draft, 'the replicas', () => readReplicas(server, draft));
     placeStandbyLoads(draft, standbys);
     const dump = draft.workload.schema[0]?.source;
@@ -50,8 +42,11 @@ export function readServers(
 async function versionOf(server: Connection): Promise<number> {
   const [row] = await server
     .query<{ major: number }>("SELECT current_setting('server_version_num')::int / 10000 AS major")
-    .catch((error: Error) => {
-      const need = `a URL must lead to PostgreSQL ${OLDEST_VERSION} or later`;
+    .catch((error: QueryError) => {
+      const need =
+        error.code === PROTOCOL_VIOLATION
+          ? "the import needs transactions, so give the server's URL instead of this pooler's"
+          : `a URL must lead to PostgreSQL ${OLDEST_VERSION} or later`;
       throw new ConnectionError(server.label, `${error.message}; ${need}`);
     });
   if (row!.major >= OLDEST_VERSION) return row!.major;

@@ -5,21 +5,28 @@ import type { Draft } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { type ColumnFigures, figuresOf, tableKey } from '../workload.ts';
 import type { Connection } from './connection.ts';
+import { LOCKED, retryingOnLocks } from './locks.ts';
 import { USER_RELATION } from './schema-queries.ts';
 
-/** The live-tuple counter is more recent than reltuples, but starts at 0 after a reset. */
+/** The size functions wait for locks, so a locked table has the size of its last VACUUM. */
 const TABLES = `
-  SELECT nspname AS schema, relname AS name, relkind = 'p' AS is_partitioned,
-    CASE WHEN pg_stat_get_live_tuples(c.oid) >= reltuples AND pg_stat_get_live_tuples(c.oid) > 0
-        THEN pg_stat_get_live_tuples(c.oid)
-      WHEN reltuples > 0 THEN reltuples
-      WHEN pg_relation_size(c.oid) = 0 THEN 0 END::float8 AS rows,
-    pg_total_relation_size(c.oid)::float8 AS bytes,
-    pg_relation_size(nullif(reltoastrelid, 0))::float8 AS toast,
+  WITH locked AS MATERIALIZED (
+    SELECT coalesce(indrelid, relation) AS oid
+    FROM (${LOCKED}) l LEFT JOIN pg_index ON indexrelid = relation)
+  SELECT nspname AS schema, c.relname AS name, c.relkind = 'p' AS is_partitioned,
+    pg_stat_get_live_tuples(c.oid)::float8 AS live, c.reltuples::float8 AS counted,
+    c.relpages * page AS counted_bytes,
+    CASE WHEN is_free THEN pg_relation_size(c.oid) END::float8 AS heap,
+    CASE WHEN is_free THEN pg_total_relation_size(c.oid) ELSE c.relpages * page END AS bytes,
+    CASE WHEN is_free THEN pg_relation_size(t.oid) ELSE t.relpages * page END AS toast,
     has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT')
-      AS is_readable
-  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-  WHERE relkind IN ('r', 'p', 'm') AND ${USER_RELATION} ORDER BY 1, 2`;
+      AS is_readable,
+    c.relrowsecurity AND row_security_active(c.oid) AS is_secured
+  FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    LEFT JOIN pg_class t ON t.oid = c.reltoastrelid,
+    LATERAL (SELECT current_setting('block_size')::float8 AS page,
+      NOT EXISTS (SELECT FROM locked WHERE locked.oid IN (c.oid, t.oid)) AS is_free) s
+  WHERE c.relkind IN ('r', 'p', 'm') AND ${USER_RELATION} ORDER BY 1, 2`;
 
 const COLUMNS = `
   SELECT schemaname AS schema, tablename AS name, attname AS column, n_distinct AS distinct,
@@ -35,15 +42,35 @@ interface TableRow {
   schema: string;
   name: string;
   is_partitioned: boolean;
-  rows: number | null;
+  /** n_live_tup. */
+  live: number;
+  /** The rows and the size at the last VACUUM or ANALYZE; at most 0 before the first. */
+  counted: number;
+  counted_bytes: number;
+  /** The current size of the main fork; null if the table is locked. */
+  heap: number | null;
   bytes: number | null;
   toast: number | null;
   is_readable: boolean;
+  is_secured: boolean;
+}
+
+/**
+ * Returns a table's rows, or null if they are unknown. The live-tuple counter is more recent than
+ * reltuples, but starts at 0 after a reset. It also counts rows twice if their session reports
+ * them after an ANALYZE has seen them, so growth is believed only as far as the file has grown.
+ */
+function rowsOf({ live, counted, counted_bytes, heap }: TableRow): number | null {
+  if (counted <= 0) return live > 0 ? live : heap === 0 ? 0 : null;
+  if (live <= counted || heap === null || counted_bytes === 0) return counted;
+  const bySize = (counted * heap) / counted_bytes;
+  const isDoubled = live >= 1.9 * counted && bySize < live - counted / 2;
+  return Math.max(counted, Math.min(bySize, isDoubled ? live - counted : live));
 }
 
 export async function readStatistics(server: Connection, draft: Draft): Promise<void> {
   const { workload, notes } = draft;
-  const tables = await server.query<TableRow>(TABLES);
+  const tables = await retryingOnLocks(() => server.query<TableRow>(TABLES));
   if (tables.length === 0) return;
   const columns = await server.query<ColumnFigures & Record<'schema' | 'name' | 'column', string>>(
     COLUMNS,
@@ -53,7 +80,10 @@ export async function readStatistics(server: Connection, draft: Draft): Promise<
   }
   const unreadable: string[] = [];
   const unanalyzed: string[] = [];
-  for (const { schema, name, rows, toast, is_partitioned, is_readable } of tables) {
+  const secured: string[] = [];
+  for (const table of tables) {
+    const { schema, name, toast, is_partitioned, is_readable, is_secured } = table;
+    const rows = rowsOf(table);
     const key = tableKey(schema, name);
     const figures = figuresOf(workload, key);
     if (is_partitioned) continue;
@@ -61,6 +91,7 @@ export async function readStatistics(server: Connection, draft: Draft): Promise<
     if (rows !== null) figures.rows = Math.round(rows);
     if (rows === 0 || figures.columns.size > 0) continue;
     if (!is_readable) unreadable.push(key);
+    else if (is_secured) secured.push(key);
     else if (rows === null || rows >= SMALL_TABLE_ROWS) unanalyzed.push(key);
   }
   const total = tables.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
@@ -70,6 +101,10 @@ export async function readStatistics(server: Connection, draft: Draft): Promise<
   if (unreadable.length > 0) {
     const fix = 'GRANT SELECT on them (or pg_read_all_data) to this role';
     notes.warning(server.label, `pg_stats hides ${listOf(unreadable)}, ${effect}; ${fix}`);
+  }
+  if (secured.length > 0) {
+    const what = `row-level security hides the statistics of ${listOf(secured)}`;
+    notes.warning(server.label, `${what}, ${effect}; import as a role with BYPASSRLS`);
   }
   if (unanalyzed.length > 0) {
     notes.warning(server.label, `no statistics on ${listOf(unanalyzed)}, ${effect}; run ANALYZE`);

@@ -1,4 +1,4 @@
-/** Reads pg_stat_statements saved as CSV or JSON. */
+/** Reads pg_stat_statements saved as CSV or JSON, or as psql prints it. */
 
 import { counted } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
@@ -10,7 +10,7 @@ import { countersOf, noteNested } from './counters.ts';
 const REQUIRED = ['query', 'calls'];
 
 export const statementsReader: Reader = {
-  kind: 'pg_stat_statements as CSV or JSON, with the columns query and calls',
+  kind: 'pg_stat_statements as CSV, JSON or psql output, with the columns query and calls',
   recognizes: (file) => hasColumns(file, REQUIRED),
   read(file, draft) {
     const earlier = draft.workload.activity;

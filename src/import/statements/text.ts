@@ -16,6 +16,7 @@ import {
   unitOffsets,
 } from '../../sql/parse/parser.ts';
 import { quoteName, type SchemaOutline } from '../table-outline.ts';
+import { LIST_MARK, listOfKeys } from './lists.ts';
 
 /** Marks the importer's own queries, so that a later import leaves them out. */
 export const OWN_QUERY_MARK = '/* pgherd import */';
@@ -27,7 +28,7 @@ export type StatementKind =
   | ({ readonly kind: 'work' } & PreparedText);
 
 export interface PreparedText {
-  /** On one line, without literals, comments or a semicolon. */
+  /** On one line, without literals, a semicolon, or comments other than `LIST_MARK`. */
   readonly sql: string;
   readonly verb: 'select' | 'insert' | 'update' | 'delete' | 'merge' | 'call';
   /** The first table or function that the statement names; empty if there is none. */
@@ -36,6 +37,8 @@ export interface PreparedText {
   readonly writes: boolean;
   /** Whether a LIMIT was a parameter and was replaced by the rows per call. */
   readonly hasGuessedLimit: boolean;
+  /** Whether the server shortened a list in it, so that the length is a guess. */
+  readonly hasGuessedList?: boolean;
 }
 
 const VERBS: Readonly<Record<string, PreparedText['verb']>> = {
@@ -92,14 +95,21 @@ export function prepareStatement(
   maskLiterals(text, node, edits);
   const hasGuessedLimit = fillLimits(text, node, rowsPerCall, edits);
   qualifyTables(text, node, schema, edits);
+  const list = listOfKeys(text, node, rowsPerCall, schema);
+  if (list !== null) {
+    const elements = Array.from({ length: list.length }, (_, at) => `$${FIRST_ELEMENT + at}`);
+    edits.set(list.offset, elements.join(', '));
+  }
+  const edited = joinTokens(text, tokensOf(text), edits);
   const changes = /^(?:Insert|Update|Delete|Merge|Call)Stmt$|^LockingClause$/;
   return {
     kind: 'work',
-    sql: replaceParameters(joinTokens(text, tokensOf(text), edits), new Map()),
+    sql: replaceParameters(list ? edited.replace(` ${LIST_MARK}`, '') : edited, new Map()),
     verb,
     subject: String(relations[0]?.['relname'] ?? functions[0] ?? ''),
     writes: objects.some((each) => changes.test(Object.keys(each)[0] ?? '')),
     hasGuessedLimit,
+    hasGuessedList: text.includes(LIST_MARK),
   };
 }
 
@@ -118,6 +128,10 @@ function joinTokens(text: string, tokens: readonly SqlToken[], edits: Map<number
     const word = edits.get(token.start) ?? text.slice(token.start, token.end);
     if (word !== '' && word !== ';') joined += (token.start > end ? ' ' : '') + word;
     if (word !== '') end = token.end;
+    if (token.kind === 'PARAM' && text.startsWith(` ${LIST_MARK}`, end)) {
+      joined += ` ${LIST_MARK}`;
+      end += 1 + LIST_MARK.length;
+    }
   }
   return joined.trim();
 }
@@ -168,6 +182,8 @@ function maskLiterals(text: string, node: Node, edits: Map<number, string>): voi
 
 /** Above Postgres's limit of 65,535 parameters; the gap is closed afterwards. */
 const FIRST_SPARE_PARAMETER = 100_000;
+/** Likewise for the elements of a restored list. */
+const FIRST_ELEMENT = 70_000;
 
 function fillLimits(
   text: string,

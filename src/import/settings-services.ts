@@ -1,0 +1,97 @@
+/** Recognizes managed services by the settings that they add to PostgreSQL. */
+import { counted } from '../kernel/format.ts';
+import type { Draft } from './draft.ts';
+import { listOf } from './notes.ts';
+import { PRIMARY } from './servers.ts';
+
+interface Service {
+  readonly title: string;
+  /** The beginnings of the names of its settings. */
+  readonly prefixes: readonly string[];
+  /** The `storage.kind` that models it, if its tables are not on a disk of the server. */
+  readonly storage?: string;
+  /** The scenario's section that models its failover. */
+  readonly section?: string;
+}
+
+/** The first match counts: Aurora has the settings of RDS too, and AlloyDB some of Cloud SQL. */
+const SERVICES: readonly Service[] = [
+  {
+    title: 'Amazon Aurora',
+    prefixes: ['apg_', 'apg.', 'aurora_'],
+    storage: 'aurora',
+    section: 'aurora',
+  },
+  { title: 'Amazon RDS', prefixes: ['rds.'], section: 'rds' },
+  { title: 'Neon', prefixes: ['neon.'], storage: 'neon' },
+  {
+    title: 'AlloyDB',
+    prefixes: ['alloydb.', 'google_columnar_engine.'],
+    storage: 'alloydb',
+    section: 'alloydb',
+  },
+  { title: 'Cloud SQL', prefixes: ['cloudsql.'] },
+  { title: 'Azure Database for PostgreSQL', prefixes: ['azure.'] },
+  { title: 'Supabase', prefixes: ['supautils.'] },
+  { title: 'Aiven', prefixes: ['aiven.'] },
+];
+
+/** The name under which a Neon compute's connection to its safekeepers acts as a standby. */
+export const NEON_PROPOSER = 'walproposer';
+
+/** Every service archives WAL for its own backups. */
+const ARCHIVING = /^(?:archive_\w+|restore_command)$/;
+/** Separated storage makes writes durable by its own means, whatever these say. */
+const DURABILITY =
+  /^(?:fsync|full_page_writes|wal_log_hints|wal_sync_method|synchronous_standby_names)$/;
+
+/** Whether a setting exists only on a managed service. */
+export function isServiceSetting(name: string): boolean {
+  return SERVICES.some((service) => belongsTo(service, name));
+}
+
+function belongsTo({ prefixes }: Service, name: string): boolean {
+  return prefixes.some((prefix) => name.startsWith(prefix));
+}
+
+/** Gives the primary its service's storage, and removes the service's own settings. */
+export function applyService(draft: Draft): void {
+  const { settings, notes } = draft;
+  const isSign = (service: Service, name: string) =>
+    belongsTo(service, name) ||
+    (service.storage === 'neon' &&
+      name === 'synchronous_standby_names' &&
+      settings.get(name)!.value === NEON_PROPOSER);
+  const names = [...settings.keys()];
+  const service = SERVICES.find((each) => names.some((name) => isSign(each, name)));
+  if (service === undefined) return;
+  const { title, storage, section } = service;
+  const { source } = settings.get(names.find((name) => isSign(service, name))!)!;
+  if (['patroni', 'cloudnative_pg', 'pg_auto_failover'].some((key) => draft.get([key]))) {
+    const effect = 'so the servers keep their own disks and all settings';
+    notes.warning(source, `has settings of ${title}, but a file gives an HA manager, ${effect}`);
+    return;
+  }
+  const internal = [
+    ...names.filter((name) => ARCHIVING.test(name) || (storage && DURABILITY.test(name))),
+    ...names.filter(isServiceSetting),
+  ];
+  for (const name of internal) settings.delete(name);
+  const what = `${counted(internal.length, 'setting')} that ${title} manages`;
+  notes.ignored(source, `${what}: ${listOf(internal)}`);
+  // A description of the deployment says more than its settings.
+  if (section !== undefined && draft.get([section]) !== undefined) return;
+  if (storage === undefined) {
+    const fix = section ? `add the \`${section}\` section` : 'add a synchronous standby';
+    const missing = 'whose settings show neither its disk nor its high availability';
+    notes.warning(source, `this is ${title}, ${missing}; give the disk, and ${fix} if it has one`);
+    return;
+  }
+  const servers = draft.keys(['servers']);
+  const primary = servers.find((name) => !draft.get(['servers', name, 'standby_of'])) ?? PRIMARY;
+  const path = ['servers', primary, 'storage'];
+  if (draft.get(path) === undefined) draft.set(path, { kind: storage });
+  notes.mapped(source, `the storage of ${title}, recognized from its settings`);
+  const failover = section ? `, and the \`${section}\` section for failover` : '';
+  notes.guessed(source, `${title} may have readers that it does not list; add them${failover}`);
+}
