@@ -269,7 +269,7 @@ function noteStatements({ activity, statements: named, transactions }: ServerLoa
   notes.guessed(source, `their grouping into ${grouped}, from ${basis}`);
   const lists = statements.filter(({ hasGuessedList }) => hasGuessedList).length;
   if (lists > 0) {
-    const what = `the length of the lists that the server shortened in ${counted(lists, 'statement')}`;
+    const what = `the length of shortened lists in ${counted(lists, 'statement')}`;
     notes.guessed(source, `${what}: the rows per call for primary keys, otherwise fitted from 10`);
   }
   const limits = statements.filter(({ hasGuessedLimit }) => hasGuessedLimit).length;

@@ -125,8 +125,8 @@ function cellsAt(line: string, edges: readonly number[]): Cell[] | null {
   });
 }
 
-const WIDE =
-  /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60\u{20000}-\u{3fffd}\p{Emoji_Presentation}]/u;
+const WIDE_SCRIPTS = /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60]/;
+const WIDE = new RegExp(`${WIDE_SCRIPTS.source}|\\p{Ideographic}|\\p{Emoji_Presentation}`, 'u');
 
 /** The text in each column of a terminal: a wide character takes two, a combining one none. */
 function screenColumns(line: string): string[] {
