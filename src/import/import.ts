@@ -4,6 +4,8 @@ import { formatPercentDown } from '../kernel/format.ts';
 import { type Problem, problemText } from '../scenario/problem.ts';
 import { loadParser } from '../sql/parse/parser.ts';
 import { Draft } from './draft.ts';
+import { cleanSchema } from './dump/clean-definition.ts';
+import { dumpReader, readSql } from './dump/reader.ts';
 import { warnOfCitus } from './extensions.ts';
 import { checkHardware, checkPeriod, type GivenHardware } from './hardware.ts';
 import type { Sampling } from './live/activity.ts';
@@ -53,11 +55,15 @@ export interface CheckResult {
   readonly problems: readonly Problem[];
   /** What a user should know about a scenario that runs. */
   readonly warnings: readonly string[];
+  /** The values that the model assumes because the scenario does not give them. */
+  readonly guesses?: readonly string[];
+  /** The model does so much more work than the server that the runs of a fit would take too long. */
+  readonly isTooSlowToFit?: boolean;
 }
 
 export interface Imported extends ScenarioFiles {
   readonly notes: readonly Note[];
-  /** Whether the scenario has measured statements to be fitted to. */
+  /** Whether the scenario has measured statements, and can be fitted to them. */
   readonly isMeasured: boolean;
 }
 
@@ -70,6 +76,7 @@ export async function importScenario(request: ImportRequest): Promise<Imported> 
   checkHardware(hardware);
   const draft = await readSources(request);
   await loadParser();
+  cleanSchema(draft);
   const { activity } = draft.workload;
   if (activity !== null) checkPeriod(hardware.cpu, activity.seconds);
   const schema = outlineOf(draft.workload.schema);
@@ -99,9 +106,9 @@ async function readSources(request: ImportRequest): Promise<Draft> {
   const draft = new Draft();
   const readers = request.files.map(readerFor);
   for (const reader of READERS) {
-    for (const [index, file] of request.files.entries()) {
-      if (readers[index] === reader) await reader.read(file, draft);
-    }
+    const files = request.files.filter((_, index) => readers[index] === reader);
+    if (reader === dumpReader) await readSql(files, draft);
+    else for (const file of files) await reader.read(file, draft);
     reader.finish?.(draft);
   }
   try {
@@ -144,11 +151,16 @@ class Revision {
       const notes = new Notes();
       const load = completeLoad(this.inputs, this.rejected, notes);
       const files = this.render(load);
-      const { problems, warnings } = await this.request.check(files, load.rate);
+      const checked = await this.request.check(files, load.rate);
+      const { problems, warnings, guesses = [], isTooSlowToFit } = checked;
       this.request.interrupted.throwIfAborted();
       if (problems.length === 0) {
         for (const warning of warnings) notes.warning('', warning);
-        return { ...files, notes: [...draft.notes.all, ...notes.all], isMeasured: load.isMeasured };
+        for (const guess of load.isMeasured ? guesses : []) notes.guessed('', guess);
+        if (isTooSlowToFit)
+          notes.warning('', 'the scenario is not fitted; correct it, then run `pgherd fit`');
+        const isMeasured = load.isMeasured && !isTooSlowToFit;
+        return { ...files, notes: [...draft.notes.all, ...notes.all], isMeasured };
       }
       const definitions = this.definitions;
       const mended = problems.filter((problem) => this.mend(problem, files, load, definitions));
@@ -201,7 +213,8 @@ class Revision {
       for (const statement of statements) this.reject(statement, problem);
       return statements.length > 0;
     }
-    const isRequired = section === 'workload' ? path.length < 3 : section === 'servers' && !part;
+    const isPrimary = section === 'servers' && (!part || (part === PRIMARY && !name));
+    const isRequired = section === 'workload' ? path.length < 3 : isPrimary;
     if (section === undefined || isRequired) return false;
     this.removedPaths.push(path);
     this.inputs.draft.notes.warning('', `left out of the scenario: ${problemText(problem)}`);

@@ -5,6 +5,8 @@ export interface SourceFile {
   /** The path as the user typed it, for messages and notes. */
   readonly name: string;
   readonly text: string;
+  /** The folder that the user gave, if the file was found in it. */
+  readonly folder?: string;
   /** Reads a file that this one includes; null if it cannot be read. */
   readOther?(path: string): SourceFile | null;
 }

@@ -1,4 +1,5 @@
 import { dumpReader } from './dump/reader.ts';
+import { isMigration } from './migrations/series.ts';
 import { ImportError, type Reader, type SourceFile } from './reader.ts';
 import { settingsTableReader, settingsTextReader } from './settings-readers.ts';
 import { statementsReader } from './statements/reader.ts';
@@ -21,6 +22,7 @@ export const READERS: readonly Reader[] = [
 
 /** The reader for a file's content. Throws `ImportError` if there is none. */
 export function readerFor(file: SourceFile): Reader {
+  if (isMigration(file)) return dumpReader;
   if (standbySignalReader.recognizes(file)) return standbySignalReader;
   if (file.text.trim() === '') throw new ImportError(file.name, 'is empty');
   if (!TOPOLOGY_READERS.some((each) => each.recognizes(file))) rejectUnsupported(file);

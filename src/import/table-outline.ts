@@ -9,6 +9,7 @@ import {
   parseSql,
   type RangeVar,
 } from '../sql/parse/parser.ts';
+import { definitionsIn } from './dump/do-block.ts';
 import { type SchemaStatement, tableKey } from './workload.ts';
 
 export interface TableOutline {
@@ -36,7 +37,8 @@ export interface SchemaOutline {
 
 export function outlineOf(statements: readonly SchemaStatement[]): SchemaOutline {
   const outline = new Outliner();
-  for (const { sql } of statements) {
+  const all = statements.flatMap(({ sql }) => (/^DO\b/i.test(sql) ? definitionsIn(sql) : sql));
+  for (const sql of all) {
     const parsed = parseSql(sql);
     if (parsed.ok) for (const { node } of parsed.value) outline.add(node, sql);
   }

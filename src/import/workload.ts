@@ -1,7 +1,7 @@
 /** What sources say about the database and its load, before it becomes a `workload` section. */
 
 export interface ImportedWorkload {
-  /** DDL statements without data or credentials, in the order in which they are to run. */
+  /** DDL statements without data, in the order in which they run. `cleanSchema` masks strings. */
   readonly schema: SchemaStatement[];
   /** By `tableKey`. */
   readonly tables: Map<string, TableFigures>;

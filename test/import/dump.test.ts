@@ -66,7 +66,7 @@ describe('a dump', () => {
   test('gives no data, comment or password to the files or the report', async () => {
     const imported = await importTexts({ 'dump.sql': DUMP });
     expect(JSON.stringify(imported)).not.toMatch(/secret/i);
-    for (const kept of ["DEFAULT 'east'", "RAISE NOTICE 'kept'", 'CREATE TYPE public.mood']) {
+    for (const kept of ['ward text DEFAULT', 'RAISE NOTICE', "public.mood AS ENUM ('calm')"]) {
       expect(imported.schema).toContain(kept);
     }
     expect(imported.schema).toContain('CREATE TABLE public.chosen AS SELECT id,');
@@ -130,7 +130,8 @@ describe('a dump', () => {
 
   test('sums the rows of partitions, and follows renames and drops', async () => {
     const { scenario } = await importTexts({
-      '1.sql': `CREATE TABLE old (id int PRIMARY KEY, n int);
+      '1.sql': `-- PostgreSQL database dump
+        CREATE TABLE old (id int PRIMARY KEY, n int);
         CREATE TABLE gone (id int PRIMARY KEY);
         CREATE TABLE events (at int) PARTITION BY RANGE (at);
         CREATE TABLE events_1 PARTITION OF events FOR VALUES FROM (0) TO (10);

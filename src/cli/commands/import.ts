@@ -21,7 +21,8 @@ const EXAMPLES = `
 A source is a postgres:// URL or a file, recognized by its content: a plain-format pg_dump or
 migrations, pg_stat_statements or pg_settings as CSV or JSON, postgresql.conf, patroni.yml,
 pgbouncer.ini, haproxy.cfg, a CloudNativePG manifest, or docker-compose.yml. - is standard input.
-A server is only read, and passwords and column values are never written.
+A folder is read as migrations. A server is only read,
+and passwords and column values are never written.
 
 Examples:
   $ pgherd import postgres://monitor@localhost/shop -o shop.yaml

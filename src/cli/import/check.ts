@@ -1,12 +1,32 @@
 /** Checks an imported scenario before it is written: loads it and runs it briefly. */
 import type { CheckResult, ScenarioFiles } from '../../import/import.ts';
+import { formatPercentDown, formatSeconds } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
+import { codedWarnings, type Warning } from '../../measure/warnings.ts';
+import type { Output } from '../../platform/output.ts';
+import { resultWarning } from '../../scenario/problem.ts';
 import type { KnownPlans } from '../../sql/planner/plans.ts';
+import { meanOf, samplesOf } from '../../studies/fit/samples.ts';
+import { lacksWork } from '../../studies/fit/verify.ts';
 import type { FinishedRun, Model, Source } from '../../workers/model.ts';
+import { runTrial, type Trial } from './trial.ts';
 
-const TRIAL_TRANSACTIONS = 1000;
-const MAX_TRIAL_SECONDS = 10;
-const MAX_WARNINGS = 8;
+const MAX_OF_A_KIND = 8;
+/** A statement is far slower than on the server from this factor, and this many seconds. */
+const FAR_SLOWER = { factor: 100, seconds: 0.05 };
+
+/** Warnings that only follow from the trial's short duration, or from the fit being yet to come. */
+const OF_THE_TRIAL: readonly Warning['code'][] = [
+  'unverified',
+  'before-checkpoint',
+  'cold-cache',
+  'outside-run',
+];
+const GUESSES: readonly Warning['code'][] = [
+  'assumed-value',
+  'guessed-statistics',
+  'minor-guesses',
+];
 
 /** Returns a function that makes unwritten files loadable. The sources share their plans. */
 export function sourcesWith(schemaFile: string | null): (files: ScenarioFiles) => Source {
@@ -19,18 +39,65 @@ export function sourcesWith(schemaFile: string | null): (files: ScenarioFiles) =
   };
 }
 
-/** Returns the `check` of an import. */
-export function checkWith(model: Model, sourceOf: (files: ScenarioFiles) => Source) {
+/** Returns the `check` of an import, which shows its progress on `output`. */
+export function checkWith(
+  model: Model,
+  sourceOf: (files: ScenarioFiles) => Source,
+  output: Output,
+) {
   return async (files: ScenarioFiles, rate: number): Promise<CheckResult> => {
-    const source = sourceOf(files);
-    const seconds = Math.ceil(Math.min(MAX_TRIAL_SECONDS, TRIAL_TRANSACTIONS / rate));
-    const loaded = await model.load(source, [`duration=${seconds}s`]);
-    if (!loaded.ok) return { problems: loaded.problems, warnings: [] };
-    const [base] = loaded.scenario.runs;
-    const result = await base!.simulate(base!.seed, () => {});
-    if ('refused' in result) return { problems: result.refused, warnings: [] };
-    return { problems: [], warnings: trialWarnings(result, rate, seconds).slice(0, MAX_WARNINGS) };
+    const trial = await runTrial(model, sourceOf(files), rate, output);
+    if ('problems' in trial) return { problems: trial.problems, warnings: [] };
+    const { run, result, seconds, isCut } = trial;
+    const coded = [
+      ...(run.warnings ?? []).map(resultWarning),
+      ...(result ? codedWarnings(result) : []),
+    ].filter(({ code }) => !OF_THE_TRIAL.includes(code));
+    const texts = (areGuesses: boolean) =>
+      coded.filter(({ code }) => GUESSES.includes(code) === areGuesses).map(({ text }) => text);
+    const { slow, idle } = comparedWithServer(trial);
+    const cut = `the trial run was cut to ${formatSeconds(seconds)}, since the load is slow to simulate`;
+    const warnings = [
+      ...(isCut ? [`${cut}; check the row counts and indexes with \`pgherd explain\``] : []),
+      ...[texts(false), idle, slow, result ? trialWarnings(result, rate, seconds) : []].flatMap(
+        firstOf,
+      ),
+    ];
+    return {
+      problems: [],
+      warnings,
+      guesses: firstOf(texts(true)),
+      isTooSlowToFit: isCut && slow.length > 0,
+    };
   };
+}
+
+function firstOf(texts: readonly string[]): string[] {
+  const all = [...new Set(texts)];
+  const more = `and ${all.length - MAX_OF_A_KIND} more of this kind; see \`pgherd run\``;
+  return all.length > MAX_OF_A_KIND ? [...all.slice(0, MAX_OF_A_KIND), more] : all;
+}
+
+/** Warnings about the statements that do far more work than on the server, and those that do none. */
+function comparedWithServer({ run, result }: Trial): { slow: string[]; idle: string[] } {
+  const measured = run.run?.scenario.measured;
+  const [slow, idle]: [string[], string[]] = [[], []];
+  for (const [name, sample] of samplesOf(result?.statements)) {
+    const own = measured?.statements.get(name);
+    if (own === undefined) continue;
+    const call = meanOf(sample);
+    const { executionTime: time, rate } = own;
+    if (lacksWork(own, call)) {
+      const share = (rate * (time ?? 0)) / (measured!.totals.executionTime ?? 0);
+      const part =
+        share > 0 ? `its ${formatPercentDown(share, 1)} of the server's time` : 'its work';
+      idle.push(`${name} reads no page in the model, so the scenario lacks ${part}`);
+    } else if (time && call.executionCpu > Math.max(FAR_SLOWER.seconds, FAR_SLOWER.factor * time)) {
+      const times = `${formatSeconds(call.executionCpu)} in the trial run and ${formatSeconds(time)}`;
+      slow.push(`${name} takes ${times} on the server; check workload.statistics of its tables`);
+    }
+  }
+  return { slow, idle };
 }
 
 /** Warns about transactions that often fail in a trial run, or else about a rate that it missed. */

@@ -20,7 +20,10 @@ import { SearchStopped, simulatorFor } from '../simulator.ts';
 import { styleFor } from '../terminal.ts';
 import { checkWith, sourcesWith } from './check.ts';
 import { outputPaths, stemOf, writeAll } from './output.ts';
-import { checkSampling, readSource } from './sources.ts';
+import { checkSampling, readSources } from './sources.ts';
+
+/** The CPU seconds after which an import gives up its fit. `pgherd fit` has no limit. */
+const FIT_BUDGET_SECONDS = 180;
 
 /** `pgherd import SOURCE... [-o FILE]`: writes a scenario that runs, and a report on it. */
 export async function importCommand(
@@ -52,7 +55,7 @@ async function runImport(
   const schemaFile = paths && basename(paths.schema);
   // Reading and parsing a large file blocks the event loop, and there is nothing to clean up yet.
   const resume = names.length > 0 ? suspendHandler() : () => {};
-  const files = names.map(readSource);
+  const files = names.flatMap(readSources);
   if (sample !== null) io.stderr.write(`Measuring the load for ${sample} s...\n`);
   const sourceOf = sourcesWith(schemaFile);
   const imported = await importScenario({
@@ -66,7 +69,7 @@ async function runImport(
     sampleSeconds: sample,
     periodSeconds: period,
     interrupted: io.interrupted,
-    check: checkWith(io.model, sourceOf),
+    check: checkWith(io.model, sourceOf, io.stderr),
   }).finally(resume);
   io.interrupted.throwIfAborted();
   const { schema, notes } = imported;
@@ -99,14 +102,22 @@ async function runImport(
 /** Returns null after a warning if the fit fails, since the scenario is of use without it. */
 async function fitImported(source: Source, io: Io): Promise<FittedText | null> {
   const loaded = await io.model.load(source, []);
+  const budget = new AbortController();
+  const started = process.cpuUsage();
+  const onProgress = () => {
+    if (process.cpuUsage(started).user > FIT_BUDGET_SECONDS * 1e6) budget.abort();
+  };
+  const interrupted = AbortSignal.any([io.interrupted, budget.signal]);
   try {
     if (!loaded.ok) throw new CannotCompare(loaded.problems);
-    const simulator = simulatorFor(source, { jobs: 1 }, io);
+    const simulator = simulatorFor(source, { jobs: 1, onProgress }, { ...io, interrupted });
     return await fitText(source.text, loaded.scenario.runs[0]!.run!, simulator, io);
   } catch (error) {
     io.interrupted.throwIfAborted();
     if (!(error instanceof CannotCompare || error instanceof SearchStopped)) throw error;
-    warn(io, printable(`the scenario is not fitted to the server: ${error.message}`));
+    const tooLong = `that takes more than ${FIT_BUDGET_SECONDS} s; \`pgherd fit\` has no limit`;
+    const why = budget.signal.aborted ? tooLong : error.message;
+    warn(io, printable(`the scenario is not fitted to the server: ${why}`));
     return null;
   }
 }

@@ -1,9 +1,10 @@
 /** Reads the files that `pgherd import` is given. */
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, statSync } from 'node:fs';
+import { join, normalize } from 'node:path';
+import { migrationName } from '../../import/migrations/names.ts';
 import { ImportError, type SourceFile } from '../../import/reader.ts';
 import { withoutPasswords } from '../../import/secrets.ts';
-import { isFile, isFolder } from '../../platform/paths.ts';
+import { isFile, isFolder, reasonOf } from '../../platform/paths.ts';
 import { readStream } from '../../platform/text-file.ts';
 
 /** A file is read into memory whole, data included. */
@@ -22,6 +23,40 @@ export function checkSampling(
   if (sample === undefined) return;
   if (urls.length === 0 || period !== undefined || sample > MAX_SAMPLE_SECONDS)
     throw new ImportError('--sample', 'needs a postgres:// URL, no --period, and at most 24h');
+}
+
+/** Where projects keep their migrations, below the folder of the project or of its tool. */
+const USUAL_FOLDERS = ['', 'db', 'database', 'prisma', 'supabase', 'src/main/resources/db'].flatMap(
+  (parent) => [join(parent, 'migrations'), join(parent, 'migration')],
+);
+const PROGRAM = /(?<!_test)\.(?:go|java|kt|scala|[cm]?js|ts|py|rb|rs|php|exs|sh)$/;
+const MAX_DEPTH = 4;
+
+/** Reads a file, or the migrations in a folder. Those that are programs come without their text. */
+export function readSources(path: string): SourceFile[] {
+  if (path === '-' || !isFolder(path) || isFile(join(path, 'toc.dat'))) return [readSource(path)];
+  const usual = USUAL_FOLDERS.map((each) => join(path, each)).find(isFolder);
+  const folder = normalize(usual ?? path).replace(/(?<=.)[\\/]$/, '');
+  const files = pathsIn(folder, MAX_DEPTH).flatMap((name) => {
+    if (/\.(?:p?g?sql)$/i.test(name)) return { ...readSource(name), folder };
+    return PROGRAM.test(name) && migrationName(name) !== null ? { name, text: '', folder } : [];
+  });
+  if (files.length > 0) return files;
+  const fix = 'give a folder of migrations, or name the files in it';
+  throw new ImportError(path, `is a folder without .sql files; ${fix}`);
+}
+
+function pathsIn(folder: string, depth: number): string[] {
+  let names: string[];
+  try {
+    names = readdirSync(folder).sort();
+  } catch (error) {
+    throw new ImportError(folder, reasonOf(error));
+  }
+  return names
+    .filter((name) => !name.startsWith('.') && name !== 'node_modules')
+    .map((name) => join(folder, name))
+    .flatMap((path) => (isFolder(path) ? (depth > 0 ? pathsIn(path, depth - 1) : []) : path));
 }
 
 export function readSource(path: string): SourceFile {

@@ -1,62 +1,153 @@
-import { type SqlToken, scanSql } from '../../sql/parse/parser.ts';
-import { isCredential } from '../secrets.ts';
-
-const MASK = "'removed'";
-
 /**
- * Returns a DDL statement without comments, and with string constants that look like credentials
- * replaced. Function bodies are cleaned in the same way. `onMasked` is called for each replacement.
+ * Removes the comments of a schema, and replaces every string constant that the model does not
+ * need. Any string may be a password or a key, so none is judged by what it looks like.
  */
-export function cleanDefinition(sql: string, onMasked: () => void): string {
-  const scanned = scanSql(sql);
-  if (!scanned.ok) return maskLines(sql, onMasked);
-  let cleaned = '';
-  let end = 0;
-  let previous = '';
-  for (const token of scanned.value) {
-    cleaned += withoutComments(sql.slice(end, token.start));
-    const before = cleaned.slice(-80);
-    const isBody = /^(?:as|do)$/i.test(previous) || token.text.startsWith('$');
-    const text = sql.slice(token.start, token.end);
-    cleaned += token.kind === 'SCONST' ? cleanString(token, isBody, before, onMasked) : text;
-    end = token.end;
-    previous = text;
+import { counted } from '../../kernel/format.ts';
+import { type SqlToken, scanSql } from '../../sql/parse/parser.ts';
+import type { Draft } from '../draft.ts';
+import { StandIns } from './stand-in-strings.ts';
+import { stringRoles } from './string-roles.ts';
+import { clausesOf, contentOf, DEFINING, quotedLike, wordsOf } from './tokens.ts';
+
+const STARTS_DEFINITION = new RegExp(`^\\s*${DEFINING.source}`, 'i');
+/** The end of `SET app.name TO`, whose value need not be quoted. */
+const CUSTOM_SETTING = /\bset (?:local |session )?(?:\w+(?: \. \w+)+|"[^"]+\.[^"]+") (?:=|to)$/;
+
+/** Cleans the draft's schema in place, from whichever source it came. */
+export function cleanSchema({ workload: { schema }, notes }: Draft): void {
+  const cleaner = new Cleaner();
+  // A label or a name may be declared after its first use, so a first pass collects them.
+  for (const { sql } of schema) cleaner.clean(sql);
+  cleaner.isCollecting = false;
+  for (const [at, { source, sql }] of schema.entries()) {
+    const cleaned = cleaner.clean(sql).trimEnd();
+    schema[at] = { source, sql: cleaned.endsWith(';') ? cleaned : `${cleaned};` };
   }
-  return cleaned + withoutComments(sql.slice(end));
+  const { standIns, removedBodies } = cleaner;
+  if (standIns.size > 0) {
+    const strings = counted(standIns.size, 'string');
+    notes.ignored(
+      '',
+      `the text of ${strings} in the schema, replaced since any may be confidential`,
+    );
+  }
+  if (removedBodies > 0) {
+    notes.ignored('', `the code of ${counted(removedBodies, 'routine')} not in SQL or PL/pgSQL`);
+  }
 }
 
-function cleanString(
-  { text }: SqlToken,
-  isBody: boolean,
-  before: string,
-  onMasked: () => void,
-): string {
-  const quote = /^(?:\$[^$]*\$|[eE]?')/.exec(text)?.[0] ?? "'";
-  const isDollar = quote.startsWith('$');
-  const content = text.slice(quote.length, isDollar ? -quote.length : -1);
-  if (isBody && isDollar && /\b(?:as|do|plpgsql)\s*$/i.test(before)) {
-    return quote + cleanDefinition(content, onMasked) + quote;
+class Cleaner {
+  readonly standIns = new StandIns();
+  isCollecting = true;
+  removedBodies = 0;
+  /** The identifiers of the schema. Code names tables and columns in strings too. */
+  private readonly names = new Set(['public']);
+
+  clean(sql: string): string {
+    const scanned = scanSql(sql);
+    if (!scanned.ok) return this.removedBody();
+    const edits = new Map<SqlToken, string>();
+    for (const clause of clausesOf(scanned.value)) this.editClause(clause, edits);
+    let cleaned = '';
+    let end = 0;
+    for (const token of scanned.value) {
+      cleaned += withoutComments(sql.slice(end, token.start));
+      cleaned += edits.get(token) ?? sql.slice(token.start, token.end);
+      end = token.end;
+    }
+    return cleaned + withoutComments(sql.slice(end));
   }
-  if (isBody && quote === "'") {
-    return `'${cleanDefinition(content.replaceAll("''", "'"), onMasked).replaceAll("'", "''")}'`;
+
+  private editClause(clause: readonly SqlToken[], edits: Map<SqlToken, string>): void {
+    const words = wordsOf(clause);
+    const roles = stringRoles(clause);
+    const language = languageOf(clause, words);
+    const setsCustom =
+      !/^(?:update|insert|with|merge) /.test(words) && /\bset \S+ \.|set "/.test(words);
+    let dynamic: DynamicSql | null = null;
+    for (const [at, token] of clause.entries()) {
+      const role = roles.get(token);
+      if (role === undefined) {
+        const before = setsCustom ? wordsOf(clause.slice(Math.max(0, at - 10), at)) : '';
+        if (CUSTOM_SETTING.test(before)) edits.set(token, `'${this.replaced(token.text)}'`);
+        else if (this.isCollecting && (token.kind === 'IDENT' || token.isKeyword)) {
+          this.names.add(/^"(.*)"$/s.exec(token.text)?.[1] ?? token.text.toLowerCase());
+        }
+        continue;
+      }
+      const content = contentOf(token);
+      const previous = clause[at - 1]?.text.toLowerCase() ?? '';
+      const isBody = words.startsWith('do ') ? previous !== 'language' : previous === 'as';
+      const isQuery = /\bexecute /.test(words) && /^\s*(?:select|with)\s/i.test(content);
+      if (role === 'value' && (STARTS_DEFINITION.test(content) || isQuery))
+        dynamic ??= { isQuoted: false, hasLiterals: false };
+      let edited = content;
+      if (language !== null && /^(?:c|internal)$/.test(language)) continue;
+      if (language !== null && isBody) {
+        edited = /^(?:plpg)?sql$/.test(language) ? this.clean(content) : this.removedBody();
+      } else if (role === 'label') this.standIns.kept.add(content);
+      else if (role === 'syntax') continue;
+      else if (dynamic !== null && isCode(dynamic, clause, at))
+        edited = this.fragment(content, dynamic);
+      else if (role === 'default' || !this.isName(content)) edited = this.replaced(content);
+      if (edited !== content) edits.set(token, quotedLike(token, edited));
+    }
   }
-  // Dynamic SQL has its password one level of quotes down.
-  if (!isCredential(content, before) && !/\bpassword\s+''?[^']/i.test(content)) return text;
-  onMasked();
-  return MASK;
+
+  /** Cleans a piece of dynamic SQL, which may begin or end inside a string of that SQL. */
+  private fragment(text: string, dynamic: DynamicSql): string {
+    dynamic.hasLiterals ||= /%(?:\d\$)?L|'[^']*%/.test(text);
+    if (!dynamic.isQuoted && scanSql(text).ok) return this.clean(text);
+    const parts = text.split("'").map((part, at) => {
+      if (at > 0) dynamic.isQuoted = !dynamic.isQuoted;
+      return dynamic.isQuoted && !this.isName(part) ? this.replaced(part) : part;
+    });
+    return parts.join("'");
+  }
+
+  private isName(text: string): boolean {
+    return text.split('.').every((part) => this.names.has(part.replace(/^"(.*)"$/, '$1')));
+  }
+
+  private replaced(text: string): string {
+    return this.isCollecting ? text : this.standIns.of(text);
+  }
+
+  private removedBody(): string {
+    if (!this.isCollecting) this.removedBodies++;
+    return ' ';
+  }
+}
+
+/** The state of a command that is put together from strings, and may run while the schema loads. */
+interface DynamicSql {
+  /** The text so far ends inside a string. */
+  isQuoted: boolean;
+  /** The text so far has a place for format() to put a string. */
+  hasLiterals: boolean;
+}
+
+/** Whether a string after the start of dynamic SQL is more of its text, rather than a value. */
+function isCode({ hasLiterals }: DynamicSql, clause: readonly SqlToken[], at: number): boolean {
+  const before = wordsOf(clause.slice(0, at));
+  if (/\busing\b|quote_(?:literal|nullable) \($/.test(before)) return false;
+  return !hasLiterals || (/' \|\|$/.test(before) && !before.includes(','));
+}
+
+/** The language of a function or DO block; null for any other clause. */
+function languageOf(clause: readonly SqlToken[], words: string): string | null {
+  if (!/^(?:do|create (?:or replace )?(?:function|procedure)) /.test(words)) return null;
+  let depth = 0;
+  for (const [at, { text }] of clause.entries()) {
+    depth += Number(text === '(') - Number(text === ')');
+    if (depth > 0 || text.toLowerCase() !== 'language') continue;
+    return (clause[at + 1]?.text ?? '').replace(/['"]/g, '').toLowerCase();
+  }
+  return 'plpgsql';
 }
 
 /** The white space between two tokens, without the comments in it. */
 function withoutComments(gap: string): string {
   if (gap.trim() === '') return gap;
   return gap.includes('\n') ? `\n${/[ \t]*$/.exec(gap)![0]}` : ' ';
-}
-
-/** For a body in a language that the SQL scanner cannot read: drops the suspicious lines. */
-function maskLines(body: string, onMasked: () => void): string {
-  return body.replace(/^.*$/gm, (line) => {
-    if (!isCredential(line, '') && !/password|passwd|secret/i.test(line)) return line;
-    onMasked();
-    return '';
-  });
 }

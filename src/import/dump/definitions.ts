@@ -56,9 +56,6 @@ const CATEGORIES: readonly (readonly [RegExp, string])[] = [
 ];
 
 const SESSION_SETTINGS = ['search_path', 'check_function_bodies'];
-const DEFINES = /\b(?:CREATE|ALTER)\s/i;
-const HOLDS_DATA =
-  /\b(?:INSERT\s+INTO|VALUES|COPY|PASSWORD|MAPPING|CONNECTION)\b|\bUPDATE\s+\S+\s+SET\b/i;
 
 /**
  * `keep` for a statement that defines the schema, `skip` for one that needs no mention, otherwise
@@ -66,11 +63,13 @@ const HOLDS_DATA =
  */
 export function classify(node: Node, text: string): 'keep' | 'skip' | { ignored: string } {
   const kind = kindOf(node);
+  const dropped = nodeAs(node, 'DropStmt')?.removeType ?? '';
+  if (/POLICY|PUBLICATION|EVENT_TRIGGER|FOREIGN|FDW/.test(dropped)) return 'skip';
   if (DEFINITIONS.has(kind) || isConditionalDefinition(node, text)) return 'keep';
   if (kind === 'AlterTableStmt') return { ignored: categoryOf('Owner') };
-  if (kind === 'DoStmt') return { ignored: 'DO blocks that hold data or define nothing' };
+  if (kind === 'DoStmt') return { ignored: 'DO blocks that define nothing' };
   if (kind === 'CreateTableAsStmt') return { ignored: 'tables created from constants' };
-  if (/^(?:Select|VariableSet|Transaction|Vacuum|RefreshMatView|\w+db)Stmt/.test(kind))
+  if (/^(?:Select|Call|VariableSet|Transaction|Vacuum|RefreshMatView|\w+db)Stmt/.test(kind))
     return 'skip';
   return { ignored: categoryOf(kind) };
 }
@@ -80,7 +79,8 @@ export function classify(node: Node, text: string): 'keep' | 'skip' | { ignored:
  * column's value and only the columns matter. Returns any other statement unchanged.
  */
 export function withoutStrings(node: Node, text: string): string {
-  if (nodeAs(node, 'CreateTableAsStmt')?.objtype !== 'OBJECT_TABLE') return text;
+  const isInto = nodeAs(node, 'SelectStmt')?.intoClause !== undefined;
+  if (!isInto && nodeAs(node, 'CreateTableAsStmt')?.objtype !== 'OBJECT_TABLE') return text;
   const tokens = scanSql(text);
   const strings = tokens.ok ? tokens.value.filter(({ kind }) => kind === 'SCONST') : [];
   const edited = strings.reduceRight(
@@ -103,7 +103,8 @@ function isConditionalDefinition(node: Node, text: string): boolean {
     return !isForeign && commands.some(({ subtype }) => subtype !== 'AT_ChangeOwner');
   }
   const rename = nodeAs(node, 'RenameStmt');
-  if (rename !== undefined) return !/ROLE|DATABASE|POLICY/.test(rename.renameType ?? '');
+  if (rename !== undefined)
+    return !/ROLE|DATABASE|POLICY|PUBLICATION|FOREIGN/.test(rename.renameType ?? '');
   const created = nodeAs(node, 'CreateTableAsStmt');
   if (created !== undefined) {
     if (created.objtype === 'OBJECT_MATVIEW') return true;
@@ -113,8 +114,8 @@ function isConditionalDefinition(node: Node, text: string): boolean {
   }
   const set = nodeAs(node, 'VariableSetStmt');
   if (set !== undefined) return SESSION_SETTINGS.includes(set.name ?? '');
-  if (kindOf(node) === 'DoStmt') return DEFINES.test(text) && !HOLDS_DATA.test(text);
   if (kindOf(node) !== 'SelectStmt') return false;
+  if (nodeAs(node, 'SelectStmt')!.intoClause !== undefined) return true;
   const calls = findNodes(node, 'FuncCall');
   const setting = nodeAs(calls[0]?.args?.[0], 'A_Const')?.sval?.sval;
   const isSetConfig = calls.length === 1 && namesOf(calls[0]!.funcname).at(-1) === 'set_config';

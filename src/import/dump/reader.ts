@@ -1,36 +1,60 @@
-/** Reads a plain-format dump or concatenated migrations: the DDL is kept, the data only counted. */
+/** Reads a plain-format dump or a series of migrations: the DDL is kept, the data only counted. */
 
 import { counted } from '../../kernel/format.ts';
-import { loadParser, type Node, namesOf, nodeAs, type RangeVar } from '../../sql/parse/parser.ts';
+import {
+  kindOf,
+  loadParser,
+  type Node,
+  namesOf,
+  nodeAs,
+  type RangeVar,
+} from '../../sql/parse/parser.ts';
 import { type ScriptStatement, scriptItems } from '../../sql/parse/psql-script.ts';
 import type { Draft } from '../draft.ts';
+import { addPrerequisites, RESET_PATH } from '../migrations/prerequisites.ts';
+import { type Series, seriesOf } from '../migrations/series.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, positionAt, type Reader, type SourceFile } from '../reader.ts';
 import { figuresOf, tableKey } from '../workload.ts';
-import { cleanDefinition } from './clean-definition.ts';
+import { calledForEffect, DefiningRoutines } from './calls.ts';
 import { classify, withoutStrings } from './definitions.ts';
+import { withoutData } from './do-block.ts';
 import { addCopyData, addRestoredStatistics } from './dump-statistics.ts';
+import { SYSTEM_USER_VERSION, withQuotedSystemUser } from './old-keywords.ts';
 
 /** Limits on the schema itself, which is loaded into an embedded Postgres for planning. */
 export const MAX_TABLES = 5000;
 export const MAX_SCHEMA_BYTES = 16 * 1024 * 1024;
 
 const MAX_ERRORS_SHOWN = 3;
+/** Outside a dump, fewer rows than this are a table's seed data and say nothing of its size. */
+const LEAST_SIZE = 1000;
 
-const CREATE = /CREATE\s+(?:\w+\s+){0,2}(?:TABLE|INDEX|SCHEMA|TYPE|VIEW|FUNCTION|EXTENSION)/.source;
+const OBJECT = /(?:\w+\s+){0,2}(?:TABLE|INDEX|SCHEMA|TYPE|VIEW|FUNCTION|EXTENSION|TRIGGER)/.source;
 const SQL_START = new RegExp(
-  `(?:^|;)[ \\t]*(?:${CREATE}|ALTER\\s+TABLE|INSERT\\s+INTO|-- PostgreSQL database)\\b`,
+  `(?:^|;)[ \\t]*(?:(?:CREATE|ALTER|DROP)\\s+${OBJECT}|INSERT\\s+INTO|DELETE\\s+FROM` +
+    '|UPDATE\\s+\\S+\\s+SET|DO\\s+\\$\\w*\\$\\s*\\w+|-- PostgreSQL database)\\b',
   'im',
 );
 
 export const dumpReader: Reader = {
-  kind: 'a SQL dump',
-  recognizes: ({ text }) => SQL_START.test(text),
-  async read(file, draft) {
-    await loadParser();
-    new DumpReading(file, draft).readAll();
-  },
+  kind: 'a SQL dump or migrations',
+  recognizes: ({ name, text }) => SQL_START.test(text) || /\.sql$/i.test(name),
+  read: (file, draft) => readSql([file], draft),
 };
+
+/** Reads all dumps and migrations of an import, which may depend on each other. */
+export async function readSql(files: readonly SourceFile[], draft: Draft): Promise<void> {
+  if (files.length === 0) return;
+  await loadParser();
+  const all = seriesOf(files, draft.notes);
+  const routines = new DefiningRoutines();
+  for (const series of all) new DumpReading(series, draft, routines).readAll();
+  addPrerequisites(
+    draft,
+    all.map(({ tool }) => tool),
+  );
+}
 
 /** Throws if a schema exceeds the limits. */
 export function checkSchemaSize(source: string, tables: number, bytes: number): void {
@@ -41,30 +65,56 @@ export function checkSchemaSize(source: string, tables: number, bytes: number): 
 }
 
 class DumpReading {
-  private readonly file: SourceFile;
+  private readonly series: Series;
   private readonly draft: Draft;
+  private readonly routines: DefiningRoutines;
   private readonly ignored = new Set<string>();
-  private readonly errors: { offset: number; message: string }[] = [];
+  /** Functions that are called for their effect and not run. */
+  private readonly notRun = new Set<string>();
+  private readonly errors: { file: SourceFile; offset: number; message: string }[] = [];
   private readonly withRows = new Set<string>();
+  /** The rows that scripts other than dumps add, by table. */
+  private readonly seeded = new Map<string, number>();
   private tables = 0;
   private kept = 0;
   private bytes = 0;
-  private masked = 0;
+  private isSystemUserAName = false;
+  private hasSetPath = false;
 
-  constructor(file: SourceFile, draft: Draft) {
-    this.file = file;
+  constructor(series: Series, draft: Draft, routines: DefiningRoutines) {
+    this.series = series;
     this.draft = draft;
+    this.routines = routines;
   }
 
   readAll(): void {
-    const { name, text } = this.file;
+    for (const file of this.series.files) {
+      // Each migration must also work when it is the first of a session.
+      if (this.hasSetPath) this.draft.workload.schema.push({ source: file.name, sql: RESET_PATH });
+      this.hasSetPath = false;
+      this.readFile(file);
+    }
+    for (const [key, rows] of this.seeded) {
+      if (rows < LEAST_SIZE) continue;
+      figuresOf(this.draft.workload, key).rows ??= rows;
+      this.withRows.add(key);
+    }
+    this.report();
+  }
+
+  private readFile(file: SourceFile): void {
+    const { name, text } = file;
     const { notes } = this.draft;
-    const version = /^-- Dumped from database version (\d+)/m.exec(text.slice(0, 4096))?.[1];
-    if (version !== undefined) this.draft.version ??= Number(version);
+    const head = text.slice(0, 4096);
+    const version = /^-- Dumped from database version (\d+)/m.exec(head)?.[1];
+    // A dump among migrations is as old as the project.
+    const isDump = this.series.tool === null && /^-- (?:PostgreSQL database|Dumped )/m.test(head);
+    if (version !== undefined && isDump) this.draft.version ??= Number(version);
+    this.isSystemUserAName ||= Number(version) < SYSTEM_USER_VERSION;
     checkSchemaSize(name, text.match(/^CREATE TABLE /gm)?.length ?? 0, 0);
     let database: string | null = null;
     for (const item of scriptItems(text)) {
-      if (item.kind === 'sql') this.readStatement(item);
+      if (item.kind === 'sql') this.readStatement(this.withOldNames(item), file, isDump);
       else if (/^(?:c|connect)$/.test(item.name)) {
         if (this.tables > 0 && database !== null && item.argument !== database) {
           notes.ignored(name, 'all databases but the first one that has tables');
@@ -75,34 +125,45 @@ class DumpReading {
         notes.warning(name, `\\${item.name} is not followed; pass the included files as sources`);
       }
     }
-    this.report();
   }
 
-  private readStatement({ node, error, text, copyData }: ScriptStatement): void {
-    const { workload } = this.draft;
+  private withOldNames(item: ScriptStatement): ScriptStatement {
+    const quoted = item.node === null || this.isSystemUserAName ? withQuotedSystemUser(item) : null;
+    this.isSystemUserAName ||= quoted !== null;
+    return quoted ?? item;
+  }
+
+  private readStatement(item: ScriptStatement, file: SourceFile, isDump: boolean): void {
+    const { node, error, text, copyData } = item;
     if (node === null) {
       // Postgres quotes the offending token, which may be a value.
       const message = error!.message.replace(/ at or near .*/s, '');
-      this.errors.push({ offset: error!.offset, message });
+      this.errors.push({ file, offset: error!.offset, message });
       return;
     }
-    this.countRows(node, copyData);
-    const definition = withoutStrings(node, text);
-    const verdict = classify(node, definition);
-    if (verdict === 'skip') return;
+    this.countRows(node, copyData, isDump);
+    this.routines.add(node, text);
+    const isBlock = kindOf(node) === 'DoStmt';
+    const sql = isBlock ? withoutData(text) : withoutStrings(node, text);
+    const called = calledForEffect(node, sql);
+    const defines = isBlock
+      ? this.routines.defines(node, sql)
+      : called.some((name) => this.routines.has(name));
+    const verdict = defines ? 'keep' : classify(node, sql);
     if (verdict !== 'keep') {
-      this.ignored.add(verdict.ignored);
+      for (const name of called) this.notRun.add(`${name}()`);
+      if (verdict !== 'skip') this.ignored.add(verdict.ignored);
       return;
     }
-    const sql = cleanDefinition(definition, () => this.masked++).trimEnd();
-    workload.schema.push({ source: this.file.name, sql: sql.endsWith(';') ? sql : `${sql};` });
+    this.draft.workload.schema.push({ source: file.name, sql });
+    this.hasSetPath ||= /^(?:SET|SELECT)\b.*search_path/is.test(sql);
     this.kept += 1;
     this.bytes += sql.length;
     if (nodeAs(node, 'CreateStmt') !== undefined) this.tables += 1;
-    checkSchemaSize(this.file.name, this.tables, this.bytes);
+    checkSchemaSize(this.series.name, this.tables, this.bytes);
   }
 
-  private countRows(node: Node, copyData: string | null): void {
+  private countRows(node: Node, copyData: string | null, isDump: boolean): void {
     const { workload } = this.draft;
     const tableOf = ({ schemaname, relname }: RangeVar) => {
       const key = tableKey(schemaname, relname!);
@@ -112,10 +173,17 @@ class DumpReading {
       this.withRows.add(key);
       return table;
     };
+    const seed = ({ schemaname, relname }: RangeVar, rows: number) => {
+      const key = tableKey(schemaname, relname!);
+      this.seeded.set(key, (this.seeded.get(key) ?? 0) + rows);
+    };
     const copy = nodeAs(node, 'CopyStmt');
     const insert = nodeAs(node, 'InsertStmt');
     const values = nodeAs(insert?.selectStmt, 'SelectStmt')?.valuesLists;
-    if (copy?.relation !== undefined && copyData !== null) {
+    if (values !== undefined && !isDump) seed(insert!.relation!, values.length);
+    else if (copy?.relation !== undefined && copyData !== null && this.series.tool !== null) {
+      seed(copy.relation, copyData.split('\n').length - 1);
+    } else if (copy?.relation !== undefined && copyData !== null) {
       const isText = (copy.options ?? []).length === 0;
       addCopyData(tableOf(copy.relation), isText ? namesOf(copy.attlist) : [], copyData);
     } else if (values !== undefined) {
@@ -127,16 +195,16 @@ class DumpReading {
   }
 
   private report(): void {
-    const { name, text } = this.file;
+    const { name } = this.series;
     const { notes } = this.draft;
     const [first] = this.errors;
-    if (first !== undefined && this.tables === 0 && this.withRows.size === 0) {
+    if (first !== undefined && this.tables + this.withRows.size + this.seeded.size === 0) {
       const why = `${first.message}; a dump must be PostgreSQL's SQL, as pg_dump writes it`;
-      throw new ImportError(name, why, positionAt(text, first.offset));
+      throw new ImportError(first.file.name, why, positionAt(first.file.text, first.offset));
     }
-    for (const { offset, message } of this.errors.slice(0, MAX_ERRORS_SHOWN)) {
-      const { line, column } = positionAt(text, offset);
-      notes.warning(`${name}:${line}:${column}`, `${message}; the statement is left out`);
+    for (const { file, offset, message } of this.errors.slice(0, MAX_ERRORS_SHOWN)) {
+      const { line, column } = positionAt(file.text, offset);
+      notes.warning(`${file.name}:${line}:${column}`, `${message}; the statement is left out`);
     }
     const more = this.errors.length - MAX_ERRORS_SHOWN;
     if (more > 0) notes.warning(name, `${counted(more, 'more statement')} with syntax errors`);
@@ -147,8 +215,11 @@ class DumpReading {
       notes.mapped(name, `row counts of ${counted(this.withRows.size, 'table')}, from the data`);
     }
     if (this.ignored.size > 0) notes.ignored(name, listOf([...this.ignored], 12));
-    if (this.masked > 0) {
-      notes.ignored(name, `${counted(this.masked, 'string')} that may be credentials, in the DDL`);
+    const few = [...this.seeded.keys()].filter((key) => !this.withRows.has(key));
+    if (few.length > 0) notes.ignored(name, `the few rows seeded into ${listOf(few)}, as a size`);
+    if (this.notRun.size > 0) {
+      const calls = `calls of ${listOf([...this.notRun], 12)} are not run`;
+      notes.warning(name, `${calls}; add any tables, columns or indexes that they create`);
     }
   }
 }

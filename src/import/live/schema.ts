@@ -2,7 +2,6 @@
 
 import { counted } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
-import { cleanDefinition } from '../dump/clean-definition.ts';
 import { checkSchemaSize } from '../dump/reader.ts';
 import { listOf } from '../notes.ts';
 import { type Connection, QueryError } from './connection.ts';
@@ -53,17 +52,14 @@ export async function readSchema(server: Connection, draft: Draft): Promise<void
     notes.ignored(label, `extended statistics ${listOf(extended)}; ${effect}`);
   }
   const dependencies = await server.query<{ id: string; needs: string }>(DEPENDENCIES);
-  let masked = 0;
   const statements = ['SET check_function_bodies = off', ...inOrder(definitions, dependencies)].map(
-    (sql) => `${cleanDefinition(sql, () => masked++).trimEnd()};`,
+    (sql) => `${sql.trimEnd()};`,
   );
   checkSchemaSize(label, tables, statements.join('').length);
   for (const sql of statements) draft.workload.schema.push({ source: label, sql });
   notes.mapped(label, `the schema: ${found.join(', ')}`);
   if (foreign > 0) notes.ignored(label, counted(foreign, 'foreign table'));
   if (secured > 0) notes.ignored(label, `row-level security on ${counted(secured, 'table')}`);
-  if (masked > 0)
-    notes.ignored(label, `${counted(masked, 'string')} that may be credentials, in the DDL`);
 }
 
 /** Orders definitions so that each follows those that it needs, and otherwise keeps their order. */

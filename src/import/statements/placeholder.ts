@@ -1,4 +1,5 @@
 /** Stand-in statements for a schema that comes without any, so that its scenario runs. */
+import { isPlatformTable } from '../migrations/prerequisites.ts';
 import { quoteName, type SchemaOutline, type TableOutline } from '../table-outline.ts';
 import type { ImportedWorkload } from '../workload.ts';
 import { countersOf } from './counters.ts';
@@ -12,7 +13,7 @@ export function placeholderStatements(
   schema: SchemaOutline,
   { tables }: ImportedWorkload,
 ): Statement[] {
-  const rowsOf = (key: string) => tables.get(key)?.rows ?? 0.5;
+  const rowsOf = (key: string) => tables.get(key)?.rows ?? (isPlatformTable(key) ? 0 : 0.5);
   const candidates = [...schema.tables]
     .filter(([, { parent }]) => parent === null)
     .sort(([a], [b]) => rowsOf(b) - rowsOf(a))

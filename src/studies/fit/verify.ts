@@ -5,7 +5,7 @@ import { DEFAULT_COSTS } from '../../postgres/costs.ts';
 import type { MeasuredStatement, Measurements } from '../../scenario/measured-model.ts';
 import { compared, timeRateOf } from '../../scenario/resolve/measured.ts';
 import type { Changes } from '../simulator.ts';
-import { type Call, callsOf, cpuOf, type Loaded } from './samples.ts';
+import { type Call, callsOf, cpuOf, type Loaded, type Sample } from './samples.ts';
 import type { Trials } from './trials.ts';
 
 export interface Verification extends Match {
@@ -72,6 +72,15 @@ export function coveredShare({ totals, statements }: Measurements): number {
   return whole > ofPrimary ? ofPrimary / whole : 1;
 }
 
+/** Without counts of buffers, a call of this many seconds is taken to read pages. */
+const READING_TIME = 1e-3;
+
+/** Whether a statement works on the server, while its mean `call` in the model touches no page. */
+export function lacksWork({ buffers, executionTime }: MeasuredStatement, call: Sample): boolean {
+  if (call.buffers > 0 || call.walBytes > 0 || call.waiting > 0) return false;
+  return buffers === null ? (executionTime ?? 0) > READING_TIME : buffers >= 2;
+}
+
 function verificationOf(
   measured: Measurements,
   loaded: Loaded,
@@ -102,7 +111,11 @@ function verificationOf(
     ),
     cpuUtilization: compared(measured.cpuUtilization, cores && busyCores / cores),
   };
-  const shared = entries.reduce((share, [key, own]) => {
+  // Fitted time alone does not make a statement part of the model.
+  const working = entries.filter(
+    ([key, own]) => !calls.has(key) || !lacksWork(own, calls.get(key)!),
+  );
+  const shared = working.reduce((share, [key, own]) => {
     const inModel = (own.rate * (calls.get(key)?.execution ?? 0)) / execution || 0;
     return share + Math.min(inModel, timeRateOf([own]) / totals.executionTime!);
   }, 0);
@@ -117,7 +130,7 @@ function verificationOf(
       model: simulated / loaded.seconds,
     },
     busyCores,
-    coverage: coveredShare(measured),
+    coverage: coveredShare({ ...measured, statements: new Map(working) }),
     statements: entries
       .map(([key, own]) => comparedStatement(key, own, calls.get(key)))
       .sort((a, b) => weight(b) - weight(a)),
