@@ -57,7 +57,7 @@ export interface CheckResult {
   readonly warnings: readonly string[];
   /** The values that the model assumes because the scenario does not give them. */
   readonly guesses?: readonly string[];
-  /** The model does so much more work than the server that the runs of a fit would take too long. */
+  /** The model does so much more work than the server that a fit would take too long. */
   readonly isTooSlowToFit?: boolean;
 }
 

@@ -144,7 +144,8 @@ describe('a folder of migrations', () => {
   test('gives a size only for a table with many rows', async () => {
     const rows = (count) => Array.from({ length: count }, (_, n) => `(${n})`).join();
     const { scenario } = await importFolder({
-      '1_a.sql': `${table('few')} ${table('many')} INSERT INTO few VALUES ${rows(3)}; INSERT INTO many VALUES ${rows(700)};`,
+      '1_a.sql': `${table('few')} ${table('many')} INSERT INTO few VALUES ${rows(3)};
+        INSERT INTO many VALUES ${rows(700)};`,
       '2_b.sql': `INSERT INTO many VALUES ${rows(800)};`,
     });
     expect(scenario).toMatch(/few: .* # guessed/);
@@ -170,7 +171,7 @@ test('a call runs if its function defines something, and is named if that is unk
   expect(warningsOf(imported)).toMatch(/^calls of create_parent\(\) are not run/);
 });
 
-test('a column named system_user is quoted, also where it would parse as the function', async () => {
+test('a column named system_user is quoted, also where it parses as a function', async () => {
   const { schema } = await importTexts({
     'a.sql': 'CREATE TABLE t (system_user text); CREATE INDEX ON t (system_user);',
   });

@@ -20,7 +20,8 @@ END $$;
 ALTER TABLE jobs ADD state phase DEFAULT 'queued';
 CREATE INDEX ON jobs (date_trunc('day', due AT TIME ZONE 'Europe/Paris')) WHERE state = 'queued';
 CREATE VIEW signed AS SELECT md5(code || E'zq\'i') FROM jobs WHERE code = 'zqa';
-CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql SET app.key TO zqj SET work_mem = '8MB' AS $$
+CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql
+  SET app.key TO zqj SET work_mem = '8MB' AS $$
 DECLARE k CONSTANT text := $k$zqk$k$; -- zql
 BEGIN
   RAISE DEBUG 'zqm % of %', k, U&'zqn';
@@ -38,7 +39,8 @@ test('a schema loses its strings, and behaves the same in Postgres', async () =>
   const behaviorOf = async (schema) => {
     const results = await server.exec(`BEGIN; ${schema} INSERT INTO jobs DEFAULT VALUES;
       SELECT state, kind, (due - now())::text, cardinality(tags), a = b AS same,
-        (SELECT count(*) FROM signed), (SELECT array_agg(indexdef) FROM pg_indexes WHERE tablename = 'jobs')
+        (SELECT count(*) FROM signed),
+        (SELECT array_agg(indexdef) FROM pg_indexes WHERE tablename = 'jobs')
       FROM jobs; ROLLBACK`);
     return results.at(-2).rows;
   };

@@ -56,7 +56,7 @@ export function checkWith(
     const texts = (areGuesses: boolean) =>
       coded.filter(({ code }) => GUESSES.includes(code) === areGuesses).map(({ text }) => text);
     const { slow, idle } = comparedWithServer(trial);
-    const cut = `the trial run was cut to ${formatSeconds(seconds)}, since the load is slow to simulate`;
+    const cut = `the load is slow to simulate, so the trial was cut to ${formatSeconds(seconds)}`;
     const warnings = [
       ...(isCut ? [`${cut}; check the row counts and indexes with \`pgherd explain\``] : []),
       ...[texts(false), idle, slow, result ? trialWarnings(result, rate, seconds) : []].flatMap(
@@ -67,7 +67,7 @@ export function checkWith(
       problems: [],
       warnings,
       guesses: firstOf(texts(true)),
-      isTooSlowToFit: isCut && slow.length > 0,
+      isTooSlowToFit: isCut && (slow.length > 0 || samplesOf(result?.statements).size === 0),
     };
   };
 }
@@ -78,7 +78,7 @@ function firstOf(texts: readonly string[]): string[] {
   return all.length > MAX_OF_A_KIND ? [...all.slice(0, MAX_OF_A_KIND), more] : all;
 }
 
-/** Warnings about the statements that do far more work than on the server, and those that do none. */
+/** Warns of statements that do far more work than on the server, and of those that do none. */
 function comparedWithServer({ run, result }: Trial): { slow: string[]; idle: string[] } {
   const measured = run.run?.scenario.measured;
   const [slow, idle]: [string[], string[]] = [[], []];
@@ -93,7 +93,7 @@ function comparedWithServer({ run, result }: Trial): { slow: string[]; idle: str
         share > 0 ? `its ${formatPercentDown(share, 1)} of the server's time` : 'its work';
       idle.push(`${name} reads no page in the model, so the scenario lacks ${part}`);
     } else if (time && call.executionCpu > Math.max(FAR_SLOWER.seconds, FAR_SLOWER.factor * time)) {
-      const times = `${formatSeconds(call.executionCpu)} in the trial run and ${formatSeconds(time)}`;
+      const times = `${formatSeconds(call.executionCpu)} in the model and ${formatSeconds(time)}`;
       slow.push(`${name} takes ${times} on the server; check workload.statistics of its tables`);
     }
   }

@@ -1,4 +1,4 @@
-/** Runs an imported scenario briefly, within a budget of simulation work. */
+/** Runs an imported scenario briefly, within a budget of CPU time. */
 import { formatPercentDown } from '../../kernel/format.ts';
 import type { Output } from '../../platform/output.ts';
 import type { Problem } from '../../scenario/problem.ts';
@@ -7,11 +7,8 @@ import { StatusLine } from '../progress.ts';
 
 const TRIAL_TRANSACTIONS = 1000;
 const MAX_TRIAL_SECONDS = 10;
-/**
- * A run reports its progress 200 times, and once more every 4,096 steps. Unlike CPU time, that
- * count is the same on every machine, and so is the import's report.
- */
-const MAX_PROGRESS_REPORTS = 600;
+/** The CPU seconds after which a run is abandoned. A usual trial needs a fraction of this. */
+const BUDGET_SECONDS = 4;
 
 export interface Trial {
   readonly run: PlannedRun;
@@ -33,26 +30,30 @@ export async function runTrial(
   const line = new StatusLine(output, false);
   let seconds = Math.ceil(Math.min(MAX_TRIAL_SECONDS, TRIAL_TRANSACTIONS / rate));
   for (let isCut = false; ; isCut = true) {
-    let [reports, reached] = [0, 0];
+    let reached = 0;
+    let isSpent = false;
     line.draw('Planning the statements...');
     const duration = `duration=${Math.ceil(seconds * 1000)}ms`;
     const loaded = await model.load(source, [duration]).finally(() => line.clear());
     if (!loaded.ok) return { problems: loaded.problems };
     const run = loaded.scenario.runs[0]!;
+    let started: NodeJS.CpuUsage | undefined;
     try {
       const result = await run.simulate(run.seed, (simulated) => {
         reached = simulated;
         line.show(() => `Trial run: ${formatPercentDown(simulated / seconds, 0)}`);
-        if (++reports > MAX_PROGRESS_REPORTS) throw new RangeError('the trial exceeds its budget');
+        started ??= process.cpuUsage();
+        isSpent = process.cpuUsage(started).user > BUDGET_SECONDS * 1e6;
+        if (isSpent) throw new RangeError('the trial exceeds its budget');
       });
       return 'refused' in result ? { problems: result.refused } : { run, result, seconds, isCut };
     } catch (error) {
-      if (reports <= MAX_PROGRESS_REPORTS) throw error;
+      if (!isSpent) throw error;
     } finally {
       line.clear();
     }
     if (isCut) return { run, result: null, seconds, isCut };
     // An abandoned run has no results, so the part that fits the budget is run again.
-    seconds = 0.6 * reached;
+    seconds = 0.3 * reached;
   }
 }

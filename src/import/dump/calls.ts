@@ -3,8 +3,10 @@ import { kindOf, type Node, namesOf, nodeAs, scanSql } from '../../sql/parse/par
 import { contentOf, DEFINING, isString, wordsOf } from './tokens.ts';
 
 /** Built-in functions that scripts call for rows, sequences, locks or output. */
-const DEFINES_NOTHING =
-  /^(?:pg_\w+|lo_\w+|lowrite|setval|nextval|set_config|count|min|max|sum|now|version|format|coalesce|current_\w+)$/;
+const DEFINES_NOTHING = new RegExp(
+  '^(?:pg_\\w+|lo_\\w+|lowrite|setval|nextval|set_config|count|min|max|sum|now|version' +
+    '|format|coalesce|current_\\w+)$',
+);
 
 /** The routines of the sources that define objects when they are called. */
 export class DefiningRoutines {

@@ -25,7 +25,7 @@ const TYPED_VALUE = new RegExp(
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const LONGEST = 8;
 
-/** Equal strings get equal stand-ins and different ones different, so comparisons keep their result. */
+/** Only equal strings get equal stand-ins, so tests for equality keep their result. */
 export class StandIns {
   /** Strings that the schema has to contain anyway, such as enum labels. */
   readonly kept = new Set<string>();
@@ -37,7 +37,7 @@ export class StandIns {
     return this.given.size;
   }
 
-  /** Returns the stand-in. JSON, arrays and the `%` of formats and patterns keep their structure. */
+  /** Returns the stand-in. JSON, arrays and the `%` of formats and patterns stay in form. */
   of(text: string): string {
     if (this.kept.has(text) || TYPED_VALUE.test(text)) return text;
     if (isJson(text)) {

@@ -16,8 +16,15 @@ interface Frame {
 
 /** Built-in functions by the index of the argument that is a name, a unit or a format. */
 const NAMING_ARGUMENTS: readonly RegExp[] = [
-  /^(?:nextval|currval|setval|to_reg\w+|pg_get_serial_sequence|date_trunc|date_part|extract|timezone|current_setting|set_config|pg_notify|gen_salt)$/,
-  /^(?:pg_get_serial_sequence|to_char|to_date|to_timestamp|to_number|encode|decode|digest|convert_to|convert_from|jsonb_path_\w+|jsonb?_extract_path\w*|jsonb_set|tsvector_update_trigger)$/,
+  new RegExp(
+    '^(?:nextval|currval|setval|to_reg\\w+|pg_get_serial_sequence|date_trunc|date_part' +
+      '|extract|timezone|current_setting|set_config|pg_notify|gen_salt)$',
+  ),
+  new RegExp(
+    '^(?:pg_get_serial_sequence|to_char|to_date|to_timestamp|to_number|encode|decode' +
+      '|digest|convert_to|convert_from|jsonb_path_\\w+|jsonb?_extract_path\\w*|jsonb_set' +
+      '|tsvector_update_trigger)$',
+  ),
   /^(?:hmac|date_trunc)$/,
 ];
 const TYPES =
@@ -29,10 +36,15 @@ const SYNTAX_BEFORE = new RegExp(
     '|sqlstate (?:=|<>)|->>?|#>>?|#-|\\?|@\\?|\\bregconfig)$',
 );
 /** Parentheses that are not the arguments of a function. */
-const GROUPING =
-  /^(?:\W+|in|any|all|array|and|or|not|where|check|when|then|else|exists|if|from|on|coalesce|select)$/;
-const ALL_SYNTAX =
-  /^(?:create|alter) (?:or replace )?(?:extension|collation|aggregate|operator|text search)\b|^set (?:local |session )?\w+ (?:=|to) |set_config \( ' , ' , false \) ;$/;
+const GROUPING = new RegExp(
+  '^(?:\\W+|in|any|all|array|and|or|not|where|check|when|then|else|exists|if|from|on' +
+    '|coalesce|select)$',
+);
+const ALL_SYNTAX = new RegExp(
+  '^(?:create|alter) (?:or replace )?(?:extension|collation|aggregate|operator' +
+    '|text search)\\b|^set (?:local |session )?\\w+ (?:=|to) ' +
+    "|set_config \\( ' , ' , false \\) ;$",
+);
 const CATALOG =
   /\b(?:from|join) (?:information_schema \.|(?:pg_catalog \. )?pg_(?!authid|shadow)\w+ (?!\())/;
 

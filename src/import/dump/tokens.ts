@@ -45,5 +45,9 @@ export function wordsOf(clause: readonly SqlToken[]): string {
 }
 
 /** The start of a command that creates, changes or drops an object that the model knows. */
-export const DEFINING =
-  /(?:create|alter|drop)\s+(?:(?:or|replace|unique|unlogged|materialized|constraint)\s+)*(?:table|index|schema|type|domain|view|sequence|function|procedure|trigger|rule|extension|aggregate|collation|cast|operator|text\s+search)\b/i;
+export const DEFINING = new RegExp(
+  '(?:create|alter|drop)\\s+(?:(?:or|replace|unique|unlogged|materialized' +
+    '|constraint)\\s+)*(?:table|index|schema|type|domain|view|sequence|function|procedure' +
+    '|trigger|rule|extension|aggregate|collation|cast|operator|text\\s+search)\\b',
+  'i',
+);

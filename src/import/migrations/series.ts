@@ -23,8 +23,11 @@ const SQL_FILE = /\.(?:p?g?sql)$/i;
 const ROLES: readonly Role[] = ['before', 'baseline', 'versioned', 'repeatable', 'after'];
 /** Tools that sort names as text, so that 10 comes before 2. */
 const SORTS_BY_NAME = ['Prisma', 'Diesel', 'dbmate', 'Supabase'];
-const OTHER_DATABASE =
-  /(?:^|[\\/.])(?:mysql|mariadb|sqlite3?|h2|hsqldb|oracle|mssql|sqlserver|db2|cockroach(?:db)?|clickhouse)[\\/.]/i;
+const OTHER_DATABASE = new RegExp(
+  '(?:^|[\\\\/.])(?:mysql|mariadb|sqlite3?|h2|hsqldb|oracle|mssql|sqlserver|db2' +
+    '|cockroach(?:db)?|clickhouse)[\\\\/.]',
+  'i',
+);
 const PLACEHOLDER = /(?<!\$)\$\{([\w:.-]+)\}/g;
 
 /** Whether a file is read as a migration whatever it contains, even nothing. */
