@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { importTexts } from './harness.ts';
 
-const SCHEMA = `CREATE TABLE accounts (id int PRIMARY KEY, owner text, balance int, at timestamptz);
+const SCHEMA = `-- PostgreSQL database dump
+CREATE TABLE accounts (id int PRIMARY KEY, owner text, balance int, at timestamptz);
 CREATE TABLE moves (account int REFERENCES accounts, amount int);
 CREATE SCHEMA audit; CREATE TABLE audit.log (line text);
 INSERT INTO accounts VALUES (1), (2), (3);`;

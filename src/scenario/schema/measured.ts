@@ -52,7 +52,7 @@ export const measured = section('measured', {
   ),
   other_databases: optional(
     fraction,
-    "the share of the primary's execution time that went to databases which are not in the scenario",
+    "the share of the primary's execution time that went to databases outside the scenario",
   ),
   totals: optional(
     section('measured totals', { calls: optional(rate, 'the calls of all statements'), ...totals }),
@@ -105,7 +105,7 @@ export const fittedCosts = section('costs', {
   warm_caches: optional(
     flag,
     'the times are those with warm CPU caches, so hosts default to the `eevdf` scheduler and to ' +
-      'idle cores that lose their caches; a busier server then needs less CPU per call; default off',
+      'idle cores that lose their caches; a busier server needs less CPU per call; default off',
   ),
   with_profile: optional(
     flag,
