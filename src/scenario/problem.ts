@@ -57,6 +57,8 @@ export interface WarningFinding extends Finding, Coded {
 }
 
 export interface ScenarioWarning extends Problem, Coded {
+  /** Set if it is about a value that was guessed for some statements. */
+  readonly isGuess?: true;
   /** For `minor-guesses`: the warnings that it replaces. */
   readonly guesses?: readonly ScenarioWarning[];
 }
@@ -69,12 +71,13 @@ export function withCode(code: Coded['code'], findings: readonly Finding[]): War
 /** Maps a warning to its source location, and keeps its code and data. */
 export function locateWarning(
   locate: (finding: Finding) => Problem,
-  { code, objection, guessedFor: _, guesses, ...finding }: WarningFinding,
+  { code, objection, guessedFor, guesses, ...finding }: WarningFinding,
 ): ScenarioWarning {
   return {
     ...locate(finding),
     code,
     ...(objection === undefined ? {} : { objection }),
+    ...(guessedFor && { isGuess: true }),
     ...(guesses && { guesses: guesses.map((each) => locateWarning(locate, each)) }),
   };
 }

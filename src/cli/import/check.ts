@@ -4,7 +4,7 @@ import { formatPercentDown, formatSeconds } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
 import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import type { Output } from '../../platform/output.ts';
-import { resultWarning } from '../../scenario/problem.ts';
+import { problemText, resultWarning } from '../../scenario/problem.ts';
 import type { KnownPlans } from '../../sql/planner/plans.ts';
 import { meanOf, samplesOf } from '../../studies/fit/samples.ts';
 import { lacksWork } from '../../studies/fit/verify.ts';
@@ -53,8 +53,10 @@ export function checkWith(
       ...(run.warnings ?? []).map(resultWarning),
       ...(result ? codedWarnings(result) : []),
     ].filter(({ code }) => !OF_THE_TRIAL.includes(code));
+    const guessed = new Set(run.warnings?.filter(({ isGuess }) => isGuess).map(problemText));
+    const isGuess = ({ code, text }: Warning) => GUESSES.includes(code) || guessed.has(text);
     const texts = (areGuesses: boolean) =>
-      coded.filter(({ code }) => GUESSES.includes(code) === areGuesses).map(({ text }) => text);
+      coded.filter((each) => isGuess(each) === areGuesses).map(({ text }) => text);
     const { slow, idle } = comparedWithServer(trial);
     const cut = `the load is slow to simulate, so the trial was cut to ${formatSeconds(seconds)}`;
     const warnings = [

@@ -55,12 +55,16 @@ export class Locality {
     // Without the real rate, the number of images per call means nothing.
     if (periodSeconds === null || this.general.factor !== before) return;
     const allWal = sum((own) => own.walBytes ?? 0);
+    // An image goes to the first statement that changes its page, so one's excess may be another's
+    // deficit.
+    const allExcess = sum((own, call) => call.walBytes - (own.walBytes ?? call.walBytes));
     for (const [key, { rate, walBytes }] of statements) {
       const call = calls.get(key);
       if (!call || !walBytes || !hasParameters(this.trials, key)) continue;
-      const matters = rate * (call.walBytes - walBytes) > LEAST_WAL_SHARE * allWal;
+      const excess = Math.min(call.walBytes - walBytes, allExcess / rate);
+      const matters = rate * excess > LEAST_WAL_SHARE * allWal;
       if (matters && !this.writers.has(key)) this.writers.set(key, new FactorSearch(BY_WAL));
-      this.writers.get(key)?.observe(call.walBytes / walBytes);
+      this.writers.get(key)?.observe(1 + excess / walBytes);
     }
   }
 
