@@ -9,6 +9,10 @@ const STATEMENTS = 50_000;
 const WARMUP_LATENCIES = 10;
 /** A run with write-back must span several of its cycles. */
 const STEADY_SECONDS = 5;
+/** The bounds on the transactions that such a run measures, at the published throughput. */
+const STEADY_TRANSACTIONS = { least: 4_000, most: 30_000 };
+/** Separated storage has its nodes in three zones. */
+const ZONES = { a: 'us-east-2', b: 'us-east-2', c: 'us-east-2' };
 /** The assumed server time per statement of a lone client; the rest of its latency is network. */
 const LONE_STATEMENT_US = 20;
 /** The assumed CPU time of a local pgbench per round trip. No source gives it. */
@@ -21,7 +25,11 @@ export function scenarioOf(point: CloudPoint): Record<string, unknown> {
   const { benchmark, machine, clients, tps, oneClientTps, sharedBuffers } = point;
   const trips = ROUND_TRIPS[benchmark.builtin];
   const shortest = Math.max(STATEMENTS / trips, 2 * WARMUP_LATENCIES * clients) / tps;
-  const seconds = benchmark.steady ? STEADY_SECONDS : shortest;
+  const { least, most } = STEADY_TRANSACTIONS;
+  const steady = Math.min(Math.max(STEADY_SECONDS, least / tps), most / tps);
+  const seconds = benchmark.steady ? steady : shortest;
+  const { storage, baselineIops: iops } = benchmark;
+  const zone = storage && { zone: 'a' };
   const us = (value: number) => `${Math.round(value)}us`;
   const rtt = oneClientTps && us(1e6 / oneClientTps / trips - LONE_STATEMENT_US);
   const size =
@@ -31,17 +39,21 @@ export function scenarioOf(point: CloudPoint): Record<string, unknown> {
     warmup: us(0.5e6 * seconds),
     duration: us(1.5e6 * seconds),
     ...(rtt && { network: { rtt: { 'same-zone': rtt } } }),
+    ...(storage && { network: { zones: ZONES } }),
+    ...(storage === 'aurora' && { aurora: {} }),
     hardware: { db: { ...size, disk: benchmark.disk } },
-    hosts: { db: { hardware: 'db' } },
+    hosts: { db: { hardware: 'db', ...zone } },
     simulation: { buffer_sample: '128MB' },
     start: benchmark.steady ? { steady: true } : { full_page_images: 'logged' },
     postgresql: {
-      version: 18,
+      version: benchmark.version ?? 18,
+      ...benchmark.settings,
       max_connections: clients + 100,
       synchronous_commit: benchmark.synchronousCommit ? 'on' : 'off',
       ...(sharedBuffers !== null && { shared_buffers: sharedBuffers }),
     },
-    servers: { pg1: { host: 'db' } },
+    servers: { pg1: { host: 'db', ...(storage && { storage: { kind: storage } }) } },
+    ...(iops && { faults: [{ at: '0s', slow_disk: { target: 'pg1', iops } }] }),
     workload: {
       pgbench: { scale: point.scale },
       transactions: { txn: { builtin: benchmark.builtin } },
@@ -49,7 +61,8 @@ export function scenarioOf(point: CloudPoint): Record<string, unknown> {
         pgbench: {
           count: clients,
           run: 'txn',
-          protocol: 'prepared',
+          ...zone,
+          protocol: benchmark.protocol ?? 'prepared',
           connect: benchmark.tls ? { hosts: 'pg1', sslmode: 'require' } : 'pg1',
           ...(benchmark.isLocal && { host: 'db', cpu: us(PGBENCH_US * trips) }),
         },
