@@ -2,13 +2,20 @@
 
 import { findInstance, type Instance } from '../hardware/presets/instances.ts';
 import type { Price } from '../hardware/presets/prices.ts';
+import { priceInRegion } from '../hardware/presets/region-prices.ts';
 import type { Charge, CostCategory, Usage } from '../measure/charges.ts';
-import type { Machine } from '../scenario/model.ts';
+import type { Machine, Scenario } from '../scenario/model.ts';
 
 export { HOURS_PER_MONTH as HOURS } from '../hardware/presets/series.ts';
 
 export function fixed(quantity: number): Usage {
   return { kind: 'fixed', quantity };
+}
+
+/** Returns the charges at the prices of the region that has `zone`. */
+export function inZone({ network }: Scenario, zone: string, charges: readonly Charge[]): Charge[] {
+  const { region } = network.zones.get(zone)!;
+  return charges.map((charge) => ({ ...charge, price: priceInRegion(charge.price, region) }));
 }
 
 /** Returns the hourly price of hardware that no price list has. */

@@ -48,6 +48,7 @@ export type WarningData =
   | { code: 'unmeasured-reads'; share: number }
   | { code: 'few-transactions'; transactions: number }
   | { code: 'burstable-cpu'; instance: string }
+  | { code: 'regional-price'; regions: readonly string[] }
   | { code: 'thin-margin'; cpu: number }
   | { code: 'outgrown'; days: number }
   | { code: 'inexact-cost' | 'inexact-estimate' | 'simulated-in-full' | 'undecided' }

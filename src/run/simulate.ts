@@ -23,6 +23,7 @@ import { billWarnings } from '../scenario/lint/load.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
 import { resultWarning } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
+import { regionWarnings } from './billing/region-warnings.ts';
 import { refusalsOf } from './build/refusals.ts';
 import { buildWorld, type World } from './build/world.ts';
 import { confidenceOf } from './confidence.ts';
@@ -163,6 +164,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
       ...limitWarnings(run, record),
       ...transients.warnings(),
       ...billWarnings(scenario, measured.bill),
+      ...regionWarnings(world.observed.charges),
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
     ]),
     ...matchField(scenario),

@@ -75,6 +75,25 @@ describe('instances', () => {
     expect([managed.vcpus, managed.volumes]).toEqual([machine.vcpus, machine.volumes]);
   });
 
+  // vCPUs, GiB, local GB and $/h, as Amazon lists them for each size
+  it.each([
+    ['i8g.4xlarge', 16, 128, 3750, 1.3728],
+    ['i7i.large', 2, 16, 468, 0.1888],
+    ['m8id.2xlarge', 8, 32, 474, 0.52208],
+    ['m9g.12xlarge', 48, 192, 0, 2.34816],
+    ['c5.9xlarge', 36, 72, 0, 1.53],
+    ['c5d.12xlarge', 48, 96, 1800, 2.304],
+    ['c5d.18xlarge', 72, 144, 1800, 3.456],
+    ['m5a.4xlarge', 16, 64, 0, 0.688],
+    ['i3.2xlarge', 8, 61, 1900, 0.624],
+    ['z1d.3xlarge', 12, 96, 450, 1.116],
+  ])('%s has its listed size and price', (name, vcpus, gib, gigabytes, dollars) => {
+    const { local, ...machine } = findInstance(name)!;
+    expect([machine.vcpus, machine.memoryBytes / GIB]).toEqual([vcpus, gib]);
+    expect(Math.abs((local?.bytes ?? 0) / 1e9 - gigabytes)).toBeLessThanOrEqual(1);
+    expect(machine.hourlyPrice).toBeCloseTo(dollars, 3);
+  });
+
   it('burst to no less than their baseline, and grow with their size', () => {
     for (const { name, volumes, ...machine } of instances) {
       expect(volumes.burstIops, name).toBeGreaterThanOrEqual(volumes.baselineIops);
@@ -97,6 +116,8 @@ describe('instances', () => {
       expect(larger.memoryBytes, larger.name).toBeGreaterThan(smaller.memoryBytes);
       // The network of the 6th and 7th generations stops growing at 32xlarge.
       if (smaller.name.endsWith('.32xlarge')) continue;
+      // c5's largest sizes come in pairs with the same network.
+      if (/^c5d?\.(9|18)xlarge$/.test(smaller.name)) continue;
       expect(larger.networkBaselineBitsPerSecond).toBeGreaterThan(
         smaller.networkBaselineBitsPerSecond,
       );

@@ -8,6 +8,7 @@ import {
   creditCharges,
   fixed,
   HOURS,
+  inZone,
   ownPriceCharge,
   rdsClassOf,
   unknownPrice,
@@ -92,9 +93,13 @@ export function alloyDbBilling(scenario: Scenario, usage: ServiceUsage): Billing
   return billing(scenario, usage, [...nodes, stored(usage, 'AlloyDB', alloyDbStorage)]);
 }
 
+/** Each charge is for a server, and has the prices of that server's region. */
 function billing(scenario: Scenario, usage: ServiceUsage, charges: Charge[]): Billing {
   const computeHosts = usage.servers.map((name) => scenario.servers.get(name)!.host);
-  return { charges, hosts: [...computeHosts, ...usage.storageHosts] };
+  const local = charges.flatMap((charge) =>
+    inZone(scenario, scenario.servers.get(charge.subject)!.zone, [charge]),
+  );
+  return { charges: local, hosts: [...computeHosts, ...usage.storageHosts] };
 }
 
 function stored(usage: ServiceUsage, service: string, price: Price): Charge {

@@ -94,12 +94,82 @@ const graviton3: readonly Shape[] = [
 /** 8th generation, Intel and AMD, up to 24xlarge. */
 const x86Generation8 = graviton3.filter(([size]) => size !== 'medium');
 
+/** Graviton5. The network's burst limits are an estimate, from those of Graviton4. */
+const graviton5: readonly Shape[] = [
+  ['medium', 1, 0.55, 12.5, 380, 12_000, 2500, 48_000],
+  ['large', 2, 1, 12.5, 760, 12_000, 3600, 48_000],
+  ['xlarge', 4, 2.1, 12.5, 1500, 12_000, 6000, 48_000],
+  ['2xlarge', 8, 4.25, 15, 3000, 12_000, 12_000, 48_000],
+  ['4xlarge', 16, 8.5, 15, 6000, 12_000, 24_000, 48_000],
+  ['8xlarge', 32, 17, 17, 12_000, 12_000, 48_000, 48_000],
+  ['12xlarge', 48, 25, 25, 18_000, 18_000, 72_000, 72_000],
+  ['16xlarge', 64, 34, 34, 24_000, 24_000, 96_000, 96_000],
+  ['24xlarge', 96, 50, 50, 36_000, 36_000, 144_000, 144_000],
+  ['48xlarge', 192, 100, 100, 72_000, 72_000, 288_000, 288_000],
+];
+
+/** i7i and i8g. */
+const storage7: readonly Shape[] = [
+  ['large', 2, 1.172, 10, 625, 10_000, 2500, 40_000],
+  ['xlarge', 4, 2.344, 10, 1250, 10_000, 5000, 40_000],
+  ['2xlarge', 8, 4.688, 12, 2500, 10_000, 10_000, 40_000],
+  ['4xlarge', 16, 9.375, 25, 5000, 10_000, 20_000, 40_000],
+  ['8xlarge', 32, 25, 25, 10_000, 10_000, 40_000, 40_000],
+  ['12xlarge', 48, 28.12, 28.12, 15_000, 15_000, 60_000, 60_000],
+  ['16xlarge', 64, 37.5, 37.5, 20_000, 20_000, 80_000, 80_000],
+  ['24xlarge', 96, 56.25, 56.25, 30_000, 30_000, 120_000, 120_000],
+  ['48xlarge', 192, 100, 100, 60_000, 60_000, 240_000, 240_000],
+];
+
+const c5: readonly Shape[] = [
+  ['large', 2, 0.75, 10, 650, 4750, 4000, 20_000],
+  ['xlarge', 4, 1.25, 10, 1150, 4750, 6000, 20_000],
+  ['2xlarge', 8, 2.5, 10, 2300, 4750, 10_000, 20_000],
+  ['4xlarge', 16, 5, 10, 4750, 4750, 20_000, 20_000],
+  ['9xlarge', 36, 12, 12, 9500, 9500, 40_000, 40_000],
+  ['12xlarge', 48, 12, 12, 9500, 9500, 40_000, 40_000],
+  ['18xlarge', 72, 25, 25, 19_000, 19_000, 80_000, 80_000],
+  ['24xlarge', 96, 25, 25, 19_000, 19_000, 80_000, 80_000],
+];
+
+const m5a: readonly Shape[] = [
+  ['large', 2, 0.75, 10, 650, 2880, 3600, 16_000],
+  ['xlarge', 4, 1.25, 10, 1085, 2880, 6000, 16_000],
+  ['2xlarge', 8, 2.5, 10, 1580, 2880, 8333, 16_000],
+  ['4xlarge', 16, 5, 10, 2880, 2880, 16_000, 16_000],
+  ['8xlarge', 32, 7.5, 10, 4750, 4750, 20_000, 20_000],
+  ['12xlarge', 48, 10, 10, 6780, 6780, 30_000, 30_000],
+  ['16xlarge', 64, 12, 12, 9500, 9500, 40_000, 40_000],
+  ['24xlarge', 96, 20, 20, 13_750, 13_750, 60_000, 60_000],
+];
+
+const z1d: readonly Shape[] = [
+  ['large', 2, 0.75, 10, 800, 3170, 3333, 13_333],
+  ['xlarge', 4, 1.25, 10, 1580, 3170, 6667, 13_333],
+  ['2xlarge', 8, 2.5, 10, 3170, 3170, 13_333, 13_333],
+  ['3xlarge', 12, 5, 10, 4750, 4750, 20_000, 20_000],
+  ['6xlarge', 24, 12, 12, 9500, 9500, 40_000, 40_000],
+  ['12xlarge', 48, 25, 25, 19_000, 19_000, 80_000, 80_000],
+];
+
+const i3: readonly Shape[] = [
+  ['large', 2, 0.75, 10, 425, 425, 3000, 3000],
+  ['xlarge', 4, 1.25, 10, 850, 850, 6000, 6000],
+  ['2xlarge', 8, 2.5, 10, 1700, 1700, 12_000, 12_000],
+  ['4xlarge', 16, 5, 10, 3500, 3500, 16_000, 16_000],
+  ['8xlarge', 32, 10, 10, 7000, 7000, 32_500, 32_500],
+  ['16xlarge', 64, 25, 25, 14_000, 14_000, 65_000, 65_000],
+];
+
 /** GB and random read IOPS of the local drives, per vCPU. */
 type Drives = readonly [gigabytes: number, iops: number];
 
 const DRIVES_5: Drives = [37.5, 14_583];
 const DRIVES_GRAVITON2: Drives = [59.375, 13_437.5];
 const DRIVES_6: Drives = [59.375, 16_770.8];
+const DRIVES_C5: Drives = [25, 10_000];
+const DRIVES_I3: Drives = [237.5, 51_562.5];
+const DRIVES_I7: Drives = [234.375, 37_500];
 /** An estimate: half of the 6th generation's drives. */
 const DRIVES_X2IEDN: Drives = [29.6875, 8385.4];
 
@@ -223,6 +293,13 @@ const x2iedn: readonly SizeRow[] = [
   ['32xlarge', 128, 4096, 100, 100, 80_000, 80_000, 260_000, 260_000, 26.676],
 ];
 
+/** The 12xlarge and 24xlarge have the larger drives of m5d. */
+const c5d = family('c5d', threads, c5, 2, 0.048, 96).flatMap((instance) =>
+  withDrives(instance.vcpus % 48 === 0 ? DRIVES_5 : DRIVES_C5, [instance]),
+);
+
+const onDrives = (traits: SeriesTraits): SeriesTraits => ({ ...traits, defaultDisk: 'nvme' });
+
 const named = (family: string) => (size: string) => `${family}.${size}`;
 
 export const aws: readonly Instance[] = [
@@ -266,4 +343,13 @@ export const aws: readonly Instance[] = [
   ...series(named('i4i'), { ...intel, defaultDisk: 'nvme' }, i4i),
   ...series(named('i3en'), { ...intel, defaultDisk: 'nvme' }, i3en),
   ...withDrives(DRIVES_X2IEDN, series(named('x2iedn'), intel, x2iedn)),
+  ...family('m9g', cores, graviton5, 4, 0.04892, 192),
+  ...withDrives(DRIVES_6, family('m8id', threads, x86Generation8, 4, 0.06526, 96)),
+  ...withDrives(DRIVES_I7, family('i7i', onDrives(threads), storage7, 8, 0.09438, 192)),
+  ...withDrives(DRIVES_I7, family('i8g', onDrives(cores), storage7, 8, 0.0858, 192)),
+  ...family('c5', threads, c5, 2, 0.0425, 96),
+  ...c5d,
+  ...family('m5a', threads, m5a, 4, 0.043, 96),
+  ...withDrives(DRIVES_5, family('z1d', threads, z1d, 8, 0.093, 48)),
+  ...withDrives(DRIVES_I3, family('i3', onDrives(threads), i3, 7.625, 0.078, 64)),
 ];

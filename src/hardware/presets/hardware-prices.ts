@@ -4,7 +4,7 @@ import { GIB, MIB } from '../sizes.ts';
 import { type DiskKind, diskKinds, findDisk, type VolumeSize } from './disks.ts';
 import { findInstance, type Instance, instanceNames } from './instances.ts';
 import type { Provenance } from './laws.ts';
-import { auroraInstancePrice, type Price, SERVICE_PRICES } from './prices.ts';
+import { asCompute, asStorage, auroraInstancePrice, type Price, SERVICE_PRICES } from './prices.ts';
 
 function priced(key: string, dollars: number, unit: string, from: Provenance): Price {
   const { source, date, isPriceEstimated = false } = from;
@@ -12,7 +12,7 @@ function priced(key: string, dollars: number, unit: string, from: Provenance): P
 }
 
 export function instancePrice(instance: Instance): Price {
-  return priced(`instance.${instance.name}`, instance.hourlyPrice, 'hour', instance);
+  return asCompute(priced(`instance.${instance.name}`, instance.hourlyPrice, 'hour', instance));
 }
 
 /** Returns the price of CPU time above the baseline; null unless the instance is burstable. */
@@ -38,7 +38,12 @@ export function volumeParts(kind: DiskKind, wanted: VolumeSize, isRds: boolean):
   const list = managed ?? kind.price;
   const source = managed ? 'Amazon RDS for PostgreSQL price list, us-east-1' : kind.source;
   const price = (name: string, dollars: number, unit: string) =>
-    priced(`${managed ? 'rds' : 'disk'}.${kind.name}.${name}`, dollars, unit, { ...kind, source });
+    asStorage(
+      priced(`${managed ? 'rds' : 'disk'}.${kind.name}.${name}`, dollars, unit, {
+        ...kind,
+        source,
+      }),
+    );
   const iops = wanted.iops ?? kind.allowance(wanted.sizeBytes).iops ?? 0;
   const storage: VolumePart = {
     part: 'storage',

@@ -13,6 +13,20 @@ export interface Price {
   /** When the price was looked up, as year and month. */
   readonly date: string | null;
   readonly isEstimate: boolean;
+  /** The regional factor that applies; absent if the price is the same in all regions. */
+  readonly variesAs?: 'compute' | 'storage';
+  /** The region whose factor was applied, or would have been if it were known. */
+  readonly region?: string;
+}
+
+/** Marks a price as following the regional factor of instances. */
+export function asCompute(price: Price): Price {
+  return { ...price, variesAs: 'compute' };
+}
+
+/** Marks a price as following the regional factor of storage. */
+export function asStorage(price: Price): Price {
+  return { ...price, variesAs: 'storage' };
 }
 
 function listed(key: string, dollars: number, unit: string, source: string): Price {
@@ -30,22 +44,24 @@ const TRANSFER = 'Amazon EC2 price list, data transfer, us-east-1, as quoted in 
 
 /** The prices that do not depend on an instance type or a disk type. */
 export const SERVICE_PRICES = {
-  auroraStorage: listed('aurora.standard.storage', 0.1, 'GiB-month', AURORA),
-  auroraIo: listed('aurora.standard.io', 0.2, 'million requests', AURORA),
-  auroraOptimizedStorage: listed('aurora.io-optimized.storage', 0.225, 'GiB-month', AURORA),
+  auroraStorage: asStorage(listed('aurora.standard.storage', 0.1, 'GiB-month', AURORA)),
+  auroraIo: asStorage(listed('aurora.standard.io', 0.2, 'million requests', AURORA)),
+  auroraOptimizedStorage: asStorage(
+    listed('aurora.io-optimized.storage', 0.225, 'GiB-month', AURORA),
+  ),
   auroraCredits: estimated('aurora.cpu-credits', 0.09, 'vCPU-hour'),
   neonCompute: listed('neon.compute', 0.106, 'CU-hour', NEON),
   neonStorage: listed('neon.storage', 0.35, 'GiB-month', NEON),
-  alloyDbVcpu: listed('alloydb.vcpu', 0.06608, 'vCPU-hour', ALLOYDB),
-  alloyDbMemory: listed('alloydb.memory', 0.0112, 'GiB-hour', ALLOYDB),
-  alloyDbStorage: listed('alloydb.storage', 0.3, 'GiB-month', ALLOYDB),
+  alloyDbVcpu: asCompute(listed('alloydb.vcpu', 0.06608, 'vCPU-hour', ALLOYDB)),
+  alloyDbMemory: asCompute(listed('alloydb.memory', 0.0112, 'GiB-hour', ALLOYDB)),
+  alloyDbStorage: asStorage(listed('alloydb.storage', 0.3, 'GiB-month', ALLOYDB)),
   /** A host with 2 vCPUs and 4 GiB for a proxy that names none. */
-  proxyHost: estimated('proxy.host', 0.07, 'hour'),
+  proxyHost: asCompute(estimated('proxy.host', 0.07, 'hour')),
   /** A burstable host with 2 vCPUs, 4 GiB and a small volume, for a DCS member or a monitor. */
-  managerHost: estimated('ha.host', 0.035, 'hour'),
+  managerHost: asCompute(estimated('ha.host', 0.035, 'hour')),
   /** For a pooler or cache on hardware without an instance type. */
-  genericVcpu: estimated('generic.vcpu', 0.03, 'vCPU-hour'),
-  genericMemory: estimated('generic.memory', 0.004, 'GiB-hour'),
+  genericVcpu: asCompute(estimated('generic.vcpu', 0.03, 'vCPU-hour')),
+  genericMemory: asCompute(estimated('generic.memory', 0.004, 'GiB-hour')),
   /** One cent out of the sender's zone and one cent into the receiver's. */
   zoneTraffic: listed('traffic.zones', 0.02, 'GiB', TRANSFER),
   regionTraffic: listed('traffic.regions', 0.02, 'GiB', TRANSFER),
@@ -77,5 +93,7 @@ export function auroraInstancePrice(rds: Instance, isIoOptimized: boolean): Pric
   const standard = perLarge ? (perLarge * rds.vcpus) / 2 : rds.hourlyPrice * AURORA_OVER_RDS;
   const factor = isIoOptimized ? IO_OPTIMIZED_OVER_STANDARD : 1;
   const dollars = Math.round(standard * factor * 1e4) / 1e4;
-  return perLarge ? listed(key, dollars, 'hour', AURORA) : estimated(key, dollars, 'hour');
+  return asCompute(
+    perLarge ? listed(key, dollars, 'hour', AURORA) : estimated(key, dollars, 'hour'),
+  );
 }

@@ -34,7 +34,8 @@ export function chargesOf(
     ...trafficCharges(scenario, network, servers, isInService),
   ].map((charge) => {
     const own = scenario.prices.get(charge.price.key);
-    return own ? { ...charge, price: { ...charge.price, ...own } } : charge;
+    const { key, unit } = charge.price;
+    return own ? { ...charge, price: { key, unit, ...own } } : charge;
   });
 }
 

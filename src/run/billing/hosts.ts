@@ -5,6 +5,7 @@ import {
   creditCharges,
   fixed,
   HOURS,
+  inZone,
   ownPriceCharge,
   rdsClassOf,
   unknownPrice,
@@ -34,22 +35,24 @@ export function hostCharges(scenario: Scenario, covered: ReadonlySet<string>): C
     billedDaemons(scenario).map(({ host, category }) => [machineOf(host), category]),
   );
   const paid = new Set([...covered].map(machineOf));
+  const chargesFor = (spec: HostSpec): Charge[] => {
+    if (withServer.has(spec.name)) return serverCharges(scenario, spec);
+    const category = programs.get(spec.name);
+    const { instance, ownPrice } = spec.machine;
+    if (spec.forManager === 'small') return [managerHost(spec.name)];
+    if (!spec.named && !spec.forManager && category === undefined) return [];
+    return !spec.named && instance === null && ownPrice === null
+      ? estimatedCharges(spec, category ?? 'instances')
+      : machineCharges(spec, instance, category ?? 'instances');
+  };
   const charges = [...scenario.hosts.values()]
     .filter(({ name, host }) => host === name && !paid.has(name))
-    .flatMap((spec) => {
-      if (withServer.has(spec.name)) return serverCharges(scenario, spec);
-      const category = programs.get(spec.name);
-      const { instance, ownPrice } = spec.machine;
-      if (spec.forManager === 'small') return [managerHost(spec.name)];
-      if (!spec.named && !spec.forManager && category === undefined) return [];
-      return !spec.named && instance === null && ownPrice === null
-        ? estimatedCharges(spec, category ?? 'instances')
-        : machineCharges(spec, instance, category ?? 'instances');
-    });
+    .flatMap((spec) => inZone(scenario, spec.zone, chargesFor(spec)));
   const { machines = [] } = managerOf(scenario).spec;
   const billed = machines.filter(({ isBilled }) => isBilled);
-  const names = new Set(billed.map(({ use, zone }) => freeHostName(use, zone)));
-  return [...charges, ...[...names].map(managerHost)];
+  const zones = new Map(billed.map(({ use, zone }) => [freeHostName(use, zone), zone]));
+  const small = [...zones].flatMap(([name, zone]) => inZone(scenario, zone, [managerHost(name)]));
+  return [...charges, ...small];
 }
 
 function managerHost(subject: string): Charge {
@@ -59,16 +62,19 @@ function managerHost(subject: string): Charge {
 
 /** Returns a small VM for each proxy without a host, and the cost-free hosts that they run on. */
 export function proxyCharges(scenario: Scenario): { charges: Charge[]; hosts: string[] } {
-  const hosts = COMPONENTS.filter(({ billedAs }) => billedAs === 'proxies')
-    .flatMap((each) => each.freeHosts?.(scenario) ?? [])
-    .map(({ use, zone }) => freeHostName(use, zone));
+  const zones = new Map(
+    COMPONENTS.filter(({ billedAs }) => billedAs === 'proxies')
+      .flatMap((each) => each.freeHosts?.(scenario) ?? [])
+      .map(({ use, zone }) => [freeHostName(use, zone), zone]),
+  );
   const charges = billedDaemons(scenario)
-    .filter(({ host }) => hosts.includes(host))
-    .map(({ name: subject, category }): Charge => {
+    .filter(({ host }) => zones.has(host))
+    .flatMap(({ name: subject, host, category }) => {
       const price = SERVICE_PRICES.proxyHost;
-      return { category, subject, item: 'small VM', price, usage: fixed(HOURS) };
+      const charge = { category, subject, item: 'small VM', price, usage: fixed(HOURS) };
+      return inZone(scenario, zones.get(host)!, [charge]);
     });
-  return { charges, hosts };
+  return { charges, hosts: [...zones.keys()] };
 }
 
 /** Returns the instance type that a server on this host is billed as; null if there is none. */

@@ -41,7 +41,9 @@ export function caveats(
       }),
     );
   const ofWindows = codedWarnings(parts.windows[0]!.result).filter(
-    (each) => each.code === 'burst-credits' && each.resource === 'network',
+    (each) =>
+      each.code === 'regional-price' ||
+      (each.code === 'burst-credits' && each.resource === 'network'),
   );
   return [
     ...credits,
