@@ -1,11 +1,7 @@
-/**
- * Measured errors of CPU-bound throughput, by kind of prediction. `npm run fidelity` produces the
- * figures, and `test/bench/fidelity-cloud.test.ts` checks that these copies match them.
- */
+/** The errors of simulated throughput, by kind of prediction. */
 import { significant } from '../kernel/format.ts';
-
-/** Hosts with more vCPUs than this have their own error range, because contention matters there. */
-export const MANY_VCPUS = 32;
+import { PUBLISHED_ERRORS } from './published-errors.ts';
+import type { PublishedRange, Regime } from './regimes.ts';
 
 /** A profile whose check by `pgherd calibrate` is off by more than this has failed it. */
 export const LARGEST_CHECK_ERROR = 0.25;
@@ -13,8 +9,8 @@ export const LARGEST_CHECK_ERROR = 0.25;
 /** How far simulated throughput was from measured throughput. Errors are relative: 0.1 is 10%. */
 export interface ErrorRange {
   /**
-   * - `cloud`: published pgbench results on at most `MANY_VCPUS` vCPUs, with default costs;
-   * - `many-cores`: the same on more vCPUs;
+   * - `cloud`: published pgbench results in `regime`, simulated with default costs;
+   * - `many-cores`: the same for the regime of that name;
    * - `reference-profile`: pgherd's 2-core reference host, with a profile measured on it;
    * - `calibration-check`: the runs with which `pgherd calibrate` checked this profile;
    * - `measured-cpu`: a scenario that was fitted to a server with this CPU.
@@ -27,11 +23,14 @@ export interface ErrorRange {
     | 'measured-cpu';
   /** The median error; for published results, that of the points that were not fitted. */
   readonly median: number | null;
-  /** The lowest and highest ratio of simulated to measured throughput. */
+  /** The bounds of the ratio of simulated to real throughput. */
   readonly low: number;
   readonly high: number;
   /** For a fitted scenario: the error factor of its match, which `low` and `high` include. */
   readonly matchFactor?: number;
+  /** For published results: their regime and number. With none, the range is of other regimes. */
+  readonly regime?: Regime;
+  readonly points?: number;
 }
 
 /**
@@ -40,16 +39,22 @@ export interface ErrorRange {
  */
 export const EXTRAPOLATION_FACTOR = 1.5;
 
-export const CLOUD_ERROR: ErrorRange = { basis: 'cloud', median: 0.15, low: 0.57, high: 1.56 };
+const { throughput, tail, profile } = PUBLISHED_ERRORS;
 
-export const MANY_CORES_ERROR: ErrorRange = {
-  basis: 'many-cores',
-  median: 0.43,
-  low: 0.51,
-  high: 1.8,
-};
+export const PROFILE_ERROR = symmetricRange('reference-profile', profile.median, profile.worst);
 
-export const PROFILE_ERROR: ErrorRange = symmetricRange('reference-profile', 0.1, 0.57);
+/** The ratios of simulated to published p99 latency at saturation; null if too few are known. */
+export const TAIL_ERROR: PublishedRange | null = tail;
+
+/** Returns the error of default costs in a regime. */
+export function publishedError(regime: Regime): ErrorRange {
+  return { basis: regime === 'many-cores' ? regime : 'cloud', regime, ...throughput[regime] };
+}
+
+/** Returns false for a range that is borrowed because its regime has no published result. */
+export function hasMeasurements({ points }: ErrorRange): boolean {
+  return points !== 0;
+}
 
 /** Returns the range for a worst error whose sign is not known. */
 export function symmetricRange(
@@ -62,13 +67,14 @@ export function symmetricRange(
 }
 
 /**
- * Returns the range of a fitted scenario. `change` is the error of predicting another CPU than the
- * measured one, or null for that CPU. Both errors can go the same way, so their factors multiply.
+ * Returns the range of a fitted scenario. `change` is the error of predicting what the fit did not
+ * measure, such as another CPU, or null. The errors can go the same way, so they multiply.
  */
 export function fittedRange(matchFactor: number, change: ErrorRange | null): ErrorRange {
   const low = Math.min(1 / EXTRAPOLATION_FACTOR, change?.low ?? 1);
   const high = Math.max(EXTRAPOLATION_FACTOR, change?.high ?? 1);
   return {
+    ...change,
     basis: change?.basis ?? 'measured-cpu',
     median: null,
     low: significant(low / matchFactor, 3),

@@ -5,9 +5,11 @@ import type { Estimation } from './estimation.ts';
 import type { OperationHistory } from './history/history.ts';
 import type { Matched } from './match.ts';
 import type { Phase } from './outages/failovers.ts';
+import type { Regime } from './regimes.ts';
 import type { SeriesPoints } from './series/series.ts';
 import type { Estimate } from './statistics/estimates.ts';
 import type { Precision } from './statistics/precision.ts';
+import type { LimitKind } from './utilization/limit.ts';
 import type { Warned } from './warnings.ts';
 
 /**
@@ -208,6 +210,31 @@ export interface Confidence {
   error: ErrorRange;
 }
 
+/** The measurement behind a run's ranges. `server` is the one nearest to the limit. */
+export interface RangeBasis extends Confidence {
+  regime: Regime;
+  /** Null if the run is far from any limit. */
+  limit: LimitKind | null;
+  /** False if no published result has this regime, or none has this limit. */
+  isMeasured: boolean;
+  /** Describes the hosts of all servers; equal hardware has equal text. */
+  hardware: string;
+}
+
+/** The values that a real server may show for a metric, in the metric's unit. */
+export interface FigureRange {
+  metric: string;
+  value: number;
+  /** Null if no measurement exists. */
+  low: number | null;
+  /** Also null for a latency without a bound, because the real server may saturate. */
+  high: number | null;
+}
+
+export interface Ranges extends RangeBasis {
+  figures: FigureRange[];
+}
+
 /** The disk load that a primary will have once write-back begins, if a run ended before that. */
 export interface WriteBackEstimate {
   server: string;
@@ -263,6 +290,8 @@ export interface RunResult extends Warned, Matched {
   invariants: InvariantResult[];
   /** One entry for each CPU-bound server; absent if there is none. */
   confidence?: Confidence[];
+  /** Present if the run is near a limit, or `slo` has a throughput, utilization or tail latency. */
+  ranges?: Ranges;
   /** One entry for each primary that wrote and began no checkpoint. Not in the JSON. */
   writeBack?: WriteBackEstimate[];
   /** The CPU seconds of the simulation, estimated from counts of its work. Not in the JSON. */

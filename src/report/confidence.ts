@@ -1,10 +1,11 @@
-/** States the origin of the costs behind CPU-bound figures, and the error measured for them. */
+/** States the origin of a result's costs, and the measurement that its ranges come from. */
 
-import { formatPercent } from '../kernel/format.ts';
-import { type ErrorRange, MANY_VCPUS } from '../measure/error-ranges.ts';
+import { counted, formatPercent } from '../kernel/format.ts';
+import { type ErrorRange, hasMeasurements } from '../measure/error-ranges.ts';
 import { isPoorMatch } from '../measure/match.ts';
-import type { Confidence, RunResult } from '../measure/result.ts';
-import { type Style, wrap } from './terminal/style.ts';
+import { REGIMES } from '../measure/regimes.ts';
+import type { Confidence, RangeBasis, RunResult } from '../measure/result.ts';
+import { LIMITS } from '../measure/utilization/limit.ts';
 
 const MOST_NAMES = 4;
 
@@ -16,59 +17,83 @@ const ORIGINS: Readonly<Record<Confidence['costs'], string>> = {
   fitted: 'the measured server',
 };
 
-const COMPARISONS: Readonly<Record<Exclude<ErrorRange['basis'], 'measured-cpu'>, string>> = {
-  cloud: `In published pgbench runs on up to ${MANY_VCPUS} vCPUs`,
-  'many-cores': `In published pgbench runs on more than ${MANY_VCPUS} vCPUs`,
-  'reference-profile': "With a profile of pgherd's 2-core reference host",
-  'calibration-check': "In the calibration's check, on small cached tables",
-};
+type Stated = Pick<RunResult, 'variant' | 'confidence' | 'ranges' | 'match'>;
 
-/** Returns one note for each combination of origin and error range, naming its runs and servers. */
-export function confidenceNotes(
-  runs: readonly Pick<RunResult, 'variant' | 'confidence' | 'match'>[],
-): string[] {
-  const notes = new Map<string, { servers: Set<string>; variants: Set<string> }>();
+/** Returns one note for each combination of limit, origin and error, naming its runs and servers. */
+export function confidenceNotes(runs: readonly Stated[]): string[] {
+  type Note = { lead: string; text: string; servers: Set<string>; variants: Set<string> };
+  const notes = new Map<string, Note>();
   // The error factor of a poor match is no bound: the time may be on the wrong statements.
-  for (const { variant, confidence = [] } of runs.filter((each) => !isPoorMatch(each))) {
-    for (const each of confidence) {
-      const text = statementOf(each);
-      const note = notes.get(text) ?? { servers: new Set(), variants: new Set() };
-      note.servers.add(each.server);
-      note.variants.add(variant);
-      notes.set(text, note);
+  for (const run of runs.filter((each) => !isPoorMatch(each))) {
+    for (const { lead, server, text } of statementsOf(run)) {
+      const note = notes.get(lead + text) ?? {
+        lead,
+        text,
+        servers: new Set(),
+        variants: new Set(),
+      };
+      note.servers.add(server);
+      note.variants.add(run.variant);
+      notes.set(lead + text, note);
     }
   }
   const all = new Set(runs.map(({ variant }) => variant)).size;
-  return [...notes].map(([text, { servers, variants }]) => {
+  return [...notes.values()].map(({ lead, text, servers, variants }) => {
     const where = variants.size === all ? '' : ` (${listed(variants)})`;
-    return `CPU-bound on ${listed(servers)}${where}: ${text}`;
+    return `${lead} ${listed(servers)}${where}: ${text}`;
   });
 }
 
-export function confidenceLines(runs: readonly RunResult[], style: Style): string[] {
-  return confidenceNotes(runs).flatMap((note) =>
-    wrap(note, style.width - 2, 4).map((line) => style.faint(`  ${line}`)),
-  );
+/** Says where the costs and the range of a server come from, and whether a measurement is missing. */
+export function basisText(basis: Confidence | RangeBasis): string {
+  const { costs, error } = basis;
+  const isBorrowed = 'limit' in basis && basis.limit && !basis.isMeasured && hasMeasurements(error);
+  const caveat = isBorrowed
+    ? ` No measurement exists for a run limited by ${LIMITS[basis.limit!]}, so its error may differ.`
+    : '';
+  return `costs come from ${ORIGINS[costs]}. ${errorText(error)}${caveat}`;
 }
 
-function statementOf({ costs, error }: Confidence): string {
-  const { basis, median, low, high, matchFactor } = error;
+function statementsOf({ confidence = [], ranges }: Stated) {
+  const stated = (lead: string, basis: Confidence) => ({
+    lead,
+    server: basis.server,
+    text: basisText(basis),
+  });
+  const cpuBound = confidence.map((each) => stated('CPU-bound on', each));
+  if (!ranges) return cpuBound;
+  const isCpu = ranges.limit === 'cpu' || ranges.limit === null;
+  if (isCpu && confidence.some(({ server }) => server === ranges.server)) return cpuBound;
+  const others = cpuBound.filter(({ server }) => server !== ranges.server);
+  return [stated('Ranges for', ranges), ...others];
+}
+
+function errorText(error: ErrorRange): string {
+  const { basis, median, low, high, matchFactor, regime, points } = error;
+  const setting = regime ? ` with ${REGIMES[regime]}` : '';
+  if (!hasMeasurements(error)) return `No measurement exists for runs${setting}.`;
   const range = `${low.toFixed(2)} to ${high.toFixed(2)} times the real one`;
   if (basis === 'measured-cpu' || matchFactor !== undefined) {
-    const change = basis === 'measured-cpu' ? 'another load' : 'other hardware';
+    const change = basis === 'measured-cpu' ? 'another load' : 'what the fit did not measure';
     return (
-      `costs come from ${ORIGINS[costs]}. With the error of the match and that of predicting ` +
-      `${change}, simulated throughput may be ${range}.`
+      `With the error of the match and that of predicting ${change}, simulated throughput may ` +
+      `be ${range}.`
     );
   }
   const typical = median === null ? '' : ` (median error ${formatPercent(median)})`;
-  return (
-    `costs come from ${ORIGINS[costs]}. ${COMPARISONS[basis]}, simulated throughput was ` +
-    `${range}${typical}.`
-  );
+  if (basis === 'calibration-check' || basis === 'reference-profile') {
+    const source =
+      basis === 'calibration-check'
+        ? "In the calibration's check, on small cached tables"
+        : "With a profile of pgherd's 2-core reference host";
+    return `${source}, simulated throughput was ${range}${typical}.`;
+  }
+  const runs = points ? counted(points, 'published pgbench run') : 'published pgbench runs';
+  return `Judging by ${runs}${setting}, simulated throughput is ${range}${typical}.`;
 }
 
-function listed(names: ReadonlySet<string>): string {
+/** Joins the first few names, and counts the rest. */
+export function listed(names: ReadonlySet<string>): string {
   const shown = [...names].slice(0, MOST_NAMES).join('; ');
   return names.size > MOST_NAMES ? `${shown} and ${names.size - MOST_NAMES} more` : shown;
 }

@@ -1,4 +1,5 @@
 import { isChecked } from '../measure/checks.ts';
+import { closeCallsOfRuns } from '../measure/close-calls.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import { busiestResource } from '../measure/utilization/busiest.ts';
 import type { Report } from './report.ts';
@@ -8,12 +9,14 @@ import type { Report } from './report.ts';
  * Keys have a fixed order; metrics and series are sorted by name. Wall-clock time is omitted.
  */
 export function renderJson(report: Report): string {
+  const closeCalls = closeCallsOfRuns(report.runs);
   const document = {
     pgherd: report.version,
     scenario: report.scenario.name,
     runs: report.runs.map(runOf),
     ...(report.internalErrors?.length ? { internalErrors: report.internalErrors } : {}),
     ...(report.summary ? { summary: report.summary.map(summaryOf) } : {}),
+    ...(closeCalls.length > 0 ? { closeCalls } : {}),
   };
   return `${JSON.stringify(document, null, 2)}\n`;
 }
@@ -31,6 +34,7 @@ function runOf(run: RunResult): Record<string, unknown> {
     busiest: busiestResource(run.metrics),
     ...(run.match === undefined ? {} : { match: run.match }),
     ...(run.confidence ? { confidence: run.confidence } : {}),
+    ...(run.ranges ? { ranges: run.ranges } : {}),
     ...(run.precision ? { precision: run.precision } : {}),
     ...(run.bill ? { bill: run.bill } : {}),
     ...(run.estimated ? { estimated: run.estimated } : {}),

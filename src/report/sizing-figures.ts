@@ -1,6 +1,7 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
 
 import { counted, formatBytes, formatCount, formatPercent } from '../kernel/format.ts';
+import { type ErrorRange, hasMeasurements } from '../measure/error-ranges.ts';
 import { isPoorMatch } from '../measure/match.ts';
 import type { ComparisonResult } from '../measure/result.ts';
 import { STANDARD_FAILURE } from '../studies/size/failure.ts';
@@ -13,7 +14,9 @@ import type {
   Winner,
 } from '../studies/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
+import { basisText } from './confidence.ts';
 import { NO_MATCH } from './match.ts';
+import { figuresText } from './ranges.ts';
 import { formatValue } from './units.ts';
 import { sides } from './verdicts.ts';
 
@@ -77,14 +80,29 @@ export function marginLines({ margin, burstable, data, cpuError }: Recommendatio
   return [
     `it still passes ${conditions}${size}: p99 ${seconds(load.latencyP99)}, CPU ` +
       `${formatPercent(load.cpu)}, disk I/O ${formatPercent(load.disk)}. That CPU is the bad end ` +
-      (cpuError.matchFactor
-        ? 'of the model’s error, with the match'
-        : 'of the model’s measured error'),
+      errorName(cpuError),
     ...(burstable && isUnder ? [`it is burstable, but even then it stays under ${baseline}`] : []),
     ...(burstable && !isUnder
       ? [`it is burstable and would then exceed ${baseline}; the scenario asks for this type`]
       : []),
   ];
+}
+
+function errorName(error: ErrorRange): string {
+  if (!hasMeasurements(error)) return 'of the error in other regimes; this one has no measurement';
+  return error.matchFactor
+    ? 'of the model’s error, with the match'
+    : 'of the model’s measured error';
+}
+
+/** Returns a remark for the runner-up with this label, if the model cannot tell it from the lead. */
+export function closeCallRemark({ closeCalls = [] }: Sizing, label: string): string {
+  const call = closeCalls.find(({ designs }) => designs[1] === label);
+  if (!call) return '';
+  const figure = call.figure === 'cpu' ? 'CPU utilization' : call.figure;
+  return call.margin === null
+    ? `; no measurement says whether its ${figure} really differs`
+    : `; its ${figure} is closer to the chosen one’s than the model can tell`;
 }
 
 export function billRows({ bill, load }: Winner): Rows {
@@ -100,12 +118,17 @@ export function billRows({ bill, load }: Winner): Rows {
   ];
 }
 
-export function headroomLines({ load, busiest, cpuError, data, confirmation }: Winner): string[] {
+export function headroomLines(winner: Winner): string[] {
+  const { load, busiest, cpuError, ranges, data, confirmation } = winner;
   const { cpu, disk } = load!;
-  const [low, high] = [cpuError.low, cpuError.high].map((ratio) => formatPercent(cpu * ratio));
-  const range = cpu < 0.01 ? '' : ` (${low} to ${high} within the model’s error)`;
+  const [low, high] = [cpuError.low, cpuError.high].map((ratio) =>
+    formatPercent(Math.min(1, cpu * ratio)),
+  );
+  const range =
+    cpu < 0.01 || !hasMeasurements(cpuError) ? '' : ` (${low} to ${high} within the model’s error)`;
   return [
     `utilization: CPU ${formatPercent(cpu)}${range}, disk I/O ${formatPercent(disk)}`,
+    ...(ranges ? [`on a real server: ${figuresText(ranges.figures)}`, basisText(ranges)] : []),
     ...(busiest
       ? [
           `busiest: ${busiest.resource} at ${formatPercent(busiest.utilization)}; \`pgherd ` +

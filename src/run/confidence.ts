@@ -1,33 +1,43 @@
-/** Says where the CPU costs of a CPU-bound result come from, and how accurate such results were. */
+/** Says where the CPU costs of a result come from, and how accurate such results were. */
 
 import { instanceFamily } from '../hardware/presets/cpu-speeds.ts';
 import {
-  CLOUD_ERROR,
   type ErrorRange,
   fittedRange,
-  MANY_CORES_ERROR,
-  MANY_VCPUS,
   PROFILE_ERROR,
+  publishedError,
   symmetricRange,
 } from '../measure/error-ranges.ts';
+import { MANY_VCPUS, type Regime } from '../measure/regimes.ts';
 import type { Confidence, RunResult } from '../measure/result.ts';
 import { cpuBoundServers } from '../measure/utilization/cpu-bound.ts';
+import type { LimitKind } from '../measure/utilization/limit.ts';
 import type { Measured } from '../scenario/measured-model.ts';
 import type { Machine, Scenario } from '../scenario/model.ts';
+import { regimeOf } from './regime.ts';
 
 /** Returns one entry for each CPU-bound server. */
 export function confidenceOf(scenario: Scenario, metrics: RunResult['metrics']): Confidence[] {
+  const servers = cpuBoundServers(metrics, [...scenario.servers.keys()]);
+  return servers.map((server) => serverConfidence(scenario, server, metrics, 'cpu'));
+}
+
+/** Returns the origin of a server's costs, and the error of a throughput that `limit` decides. */
+export function serverConfidence(
+  scenario: Scenario,
+  server: string,
+  metrics: RunResult['metrics'],
+  limit: LimitKind,
+): Confidence {
   const { servers, hosts, measured } = scenario;
-  return cpuBoundServers(metrics, [...servers.keys()]).map((server) => {
-    const { machine } = hosts.get(servers.get(server)!.host)!;
-    return {
-      server,
-      costs: measured?.match ? 'fitted' : originOf(machine),
-      instance: machine.instance?.name ?? null,
-      vcpus: machine.cores,
-      error: errorOf(machine, measured),
-    };
-  });
+  const { machine } = hosts.get(servers.get(server)!.host)!;
+  return {
+    server,
+    costs: measured?.match ? 'fitted' : originOf(machine),
+    instance: machine.instance?.name ?? null,
+    vcpus: machine.cores,
+    error: errorOf(machine, measured, regimeOf(scenario, server, metrics), limit),
+  };
 }
 
 function originOf({ profile, instance }: Machine): Confidence['costs'] {
@@ -35,13 +45,22 @@ function originOf({ profile, instance }: Machine): Confidence['costs'] {
   return instance ? 'preset' : 'default';
 }
 
-/** Returns the error range of CPU-bound figures on `machine`. `measured` is its scenario's. */
-export function errorOf(machine: Machine, measured?: Measured): ErrorRange {
-  const unfitted = unfittedError(machine);
+/**
+ * Returns the error range of figures on `machine`. `measured` is its scenario's. A fit or a profile
+ * measures the CPU costs of cached data, so any other regime or limit has the published error.
+ */
+export function errorOf(
+  machine: Machine,
+  measured: Measured | undefined,
+  regime: Regime,
+  limit: LimitKind = 'cpu',
+): ErrorRange {
+  const isCovered = limit === 'cpu' && regime !== 'large-data' && regime !== 'separated-storage';
+  const unfitted = (isCovered ? profileError(machine) : null) ?? publishedError(regime);
   if (!measured?.match) return unfitted;
   // A smaller server shows nothing of the contention on many cores.
   const isLarger = machine.cores > Math.max(MANY_VCPUS, measured.cores ?? 0);
-  const isAlike = cpuRelation(machine, measured) === 'same' && !isLarger;
+  const isAlike = isCovered && cpuRelation(machine, measured) === 'same' && !isLarger;
   return fittedRange(measured.match.errorFactor, isAlike ? null : unfitted);
 }
 
@@ -54,11 +73,13 @@ export function cpuRelation(
   return instance && instanceFamily(instance) === instanceFamily(today) ? 'same' : 'other';
 }
 
-/** Profiles omit contention, so a check on few cores says nothing about many cores. */
-function unfittedError({ profile: { hasOwnCosts, calibration }, cores }: Machine): ErrorRange {
+/** Returns null without a profile, or on many cores, whose contention a profile omits. */
+function profileError({
+  profile: { hasOwnCosts, calibration },
+  cores,
+}: Machine): ErrorRange | null {
   const checkError = hasOwnCosts ? (calibration?.checkError ?? null) : null;
   const isChecked = checkError !== null && cores <= Math.max(MANY_VCPUS, calibration?.cores ?? 0);
   if (isChecked) return symmetricRange('calibration-check', null, checkError);
-  if (cores > MANY_VCPUS) return MANY_CORES_ERROR;
-  return hasOwnCosts ? PROFILE_ERROR : CLOUD_ERROR;
+  return hasOwnCosts && cores <= MANY_VCPUS ? PROFILE_ERROR : null;
 }

@@ -33,6 +33,7 @@ import { limitWarnings } from './limits.ts';
 import { matchField, matchWarnings, readWarnings } from './match-warnings.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
+import { rangesField } from './ranges.ts';
 import { workOf } from './run-time.ts';
 import { Transients } from './transients.ts';
 
@@ -169,6 +170,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     ]),
     ...matchField(scenario),
     ...(confidence.length > 0 ? { confidence } : {}),
+    ...rangesField(scenario, record),
     ...(writeBack.length > 0 ? { writeBack } : {}),
     work: workOf(world, scenario),
     ...(precision ? { precision } : {}),

@@ -1,5 +1,5 @@
 /** Adds to a run's resources what only its scenario and its write-back estimate show. */
-import { read } from '../measure/reading.ts';
+import { type Metrics, read } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
 import { limitingResource, type Resource, resourcesOf } from '../measure/utilization/resources.ts';
 import type { Run } from '../scenario/variants.ts';
@@ -37,4 +37,13 @@ export function bottleneck(run: Run, result: Measured): Resource | null {
 export function diskDemand({ metrics, writeBack }: Measured, server: string): number {
   const estimated = writeBack?.find((each) => each.server === server)?.demand ?? 0;
   return Math.max(estimated, read(metrics).amount(`servers.${server}.disk.utilization`));
+}
+
+/** Returns a run's metrics with `diskDemand`, at most 1, as the utilization of each disk. */
+export function withWriteBack(result: Measured): Metrics {
+  const demands = (result.writeBack ?? []).map(({ server }) => [
+    `servers.${server}.disk.utilization`,
+    Math.min(1, diskDemand(result, server)),
+  ]);
+  return { ...result.metrics, ...Object.fromEntries(demands) };
 }

@@ -1,7 +1,8 @@
 /** The part of reports/fidelity.md that covers the published cloud results. */
-import { MANY_VCPUS } from '../../../src/measure/error-ranges.ts';
+import { LIMITS } from '../../../src/measure/utilization/limit.ts';
 import { percent, table } from '../markdown.ts';
-import { errorRange, medianError, rankedPairs, type Scored, worstFactor } from './score.ts';
+import { rangeTables, verdict } from './range-tables.ts';
+import { medianError, nameOf, rankedPairs, type Scored, worstFactor } from './score.ts';
 
 /** The section is the last of the report, and starts with this line. */
 export const CLOUD_HEADING = '## Published cloud results\n';
@@ -31,10 +32,13 @@ export function cloudSection(points: readonly Scored[]): string {
     METHOD,
     table(['Half', 'Points', 'Median error', 'Worst factor', 'Target'], halves(points)),
     ranking(points),
-    'CPU-bound results state these ranges, which cover both halves:\n',
-    table(['Hosts', 'Simulated ÷ published', 'Median error, held out'], ranges(points)),
+    rangeTables(points),
+    '### Points\n',
     table(
-      ['Benchmark', 'Machine', 'Scale', 'Clients', 'Half', 'Published tps', 'Simulated', 'Ratio'],
+      [
+        ...['Benchmark', 'Machine', 'Scale', 'Clients', 'Half', 'Regime', 'Limit'],
+        ...['Published tps', 'Simulated', 'Ratio', 'p99 ratio'],
+      ],
       points.map(rowOf),
     ),
     'Sources, all on github.com; `bench/fidelity/cloud/points.ts` has further commit IDs.',
@@ -49,7 +53,6 @@ function halves(all: readonly Scored[]): string[][] {
   return (['held-out', 'fitted'] as const).map((half) => {
     const points = all.filter((point) => point.half === half);
     const [error, factor] = [medianError(points), worstFactor(points)];
-    const verdict = (isMet: boolean) => (isMet ? 'met' : '**missed**');
     const target = `25% median: ${verdict(error <= 0.25)}; factor 2: ${verdict(factor <= 2)}`;
     const figures = [String(points.length), percent(error), factor.toFixed(2)];
     return [half, ...figures, half === 'held-out' ? target : ''];
@@ -61,7 +64,7 @@ function ranking(points: readonly Scored[]): string {
   const wrong = pairs.filter(([faster, slower]) => faster.simulated <= slower.simulated);
   const reversed = wrong.map(
     ([faster, slower]) =>
-      `- Reversed in ${faster.benchmark.title}: ${faster.machine} should beat ${slower.machine}.\n`,
+      `- Reversed in ${faster.benchmark.title}: ${nameOf(faster)} should beat ${nameOf(slower)}.\n`,
   );
   return (
     `Of the ${pairs.length} pairs of instances in one benchmark whose published results differ ` +
@@ -71,19 +74,12 @@ function ranking(points: readonly Scored[]): string {
   );
 }
 
-function ranges(points: readonly Scored[]): string[][] {
-  return (['cloud', 'many-cores'] as const).map((basis) => {
-    const { low, high, median } = errorRange(points, basis);
-    const hosts = `${basis === 'cloud' ? 'up to' : 'more than'} ${MANY_VCPUS} vCPUs`;
-    return [hosts, `${low.toFixed(2)} to ${high.toFixed(2)}`, `${Math.round(100 * median!)}%`];
-  });
-}
-
 function rowOf(point: Scored): string[] {
-  const { benchmark, machine, vcpus, scale, clients, half, tps, simulated, ratio } = point;
+  const { benchmark, scale, clients, half, regime, limit, tps, simulated, ratio, p99Ratio } = point;
   const count = (value: number) => value.toLocaleString('en-US');
   return [
-    ...[benchmark.title, typeof machine === 'string' ? machine : `${vcpus} threads`],
-    ...[count(scale), count(clients), half, count(tps), count(simulated), ratio.toFixed(2)],
+    ...[benchmark.title, nameOf(point), count(scale), count(clients), half],
+    ...[regime, limit ? LIMITS[limit] : ''],
+    ...[count(tps), count(simulated), ratio.toFixed(2), p99Ratio?.toFixed(2) ?? ''],
   ];
 }

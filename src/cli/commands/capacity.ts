@@ -79,6 +79,7 @@ async function capacity(
   io: Io,
 ): Promise<ExitStatus> {
   const { findCapacity } = await import('../../studies/capacity/capacity.ts');
+  const { closeCapacities } = await import('../../studies/capacity/range.ts');
   const { renderCapacityText } = await import('../../report/capacity/text.ts');
   const { meetsSloToday } = await import('../../report/capacity/wording.ts');
   const { importGuesses, withImportWarning } = await import('../import-guesses.ts');
@@ -98,7 +99,13 @@ async function capacity(
       ...warningFields([...hardware, ...guesses.workload, ...codedWarnings(each)]),
     }))
     .map((each) => withImportWarning(source.text, each));
-  const report = { version: io.version, scenario: scenario.name, variants };
+  const closeCalls = closeCapacities(variants);
+  const report = {
+    version: io.version,
+    scenario: scenario.name,
+    variants,
+    ...(closeCalls.length > 0 && { closeCalls }),
+  };
   const isUnjudged = variants.some(
     ({ checks }) => checks.length > 0 && checks.every(({ result }) => result === null),
   );

@@ -2,6 +2,7 @@
 
 import { type Metrics, read } from '../reading.ts';
 import { busyShares } from './busy-time.ts';
+import { type LimitKind, waitKind } from './limit.ts';
 import {
   groupLoads,
   isDevice,
@@ -26,14 +27,13 @@ const WORKING = 0.05;
 
 const LOCKS = 'locks';
 
-/** What sessions wait for, by wait event. */
-const WAITS: readonly (readonly [RegExp, string])[] = [
-  [/^(IO\.Wal(Sync|Write)|LWLock\.WALWrite)$/i, 'WAL flush'],
-  [/^IPC\.SyncRep$/, 'sync standby'],
-  [/^Lock\../, LOCKS],
-  [/^(IO\.(DataFileRead|Aio.*)|IPC\.BufferIo)$/i, 'disk reads'],
-  [/^LWLock\../, 'LWLocks'],
-];
+/** The names of what sessions wait for, apart from LWLocks. */
+const WAITS: Partial<Record<LimitKind, string>> = {
+  'wal-flush': 'WAL flush',
+  'sync-standby': 'sync standby',
+  locks: LOCKS,
+  disk: 'disk reads',
+};
 
 /**
  * Returns the limiting resource if it is saturated; null if all were idle. Otherwise the clients'
@@ -104,7 +104,8 @@ function mainWait(metrics: Metrics, sessions: number): Busiest | null {
   if (sessions === 0) return null;
   const shares = new Map<string, number>();
   for (const { event, share } of busyShares(metrics)) {
-    const [, resource] = WAITS.find(([pattern]) => pattern.test(event)) ?? [];
+    const kind = waitKind(event);
+    const resource = kind ? WAITS[kind] : event.startsWith('LWLock.') && 'LWLocks';
     if (resource) shares.set(resource, (shares.get(resource) ?? 0) + share);
   }
   const busy = Math.min(1, active / sessions);

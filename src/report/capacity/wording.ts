@@ -3,9 +3,11 @@
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../kernel/format.ts';
 import { isPoorMatch } from '../../measure/match.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
+import { closeCapacities } from '../../studies/capacity/range.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { NO_MATCH } from '../match.ts';
+import { closeCallNotes, figureNotes } from '../ranges.ts';
 import { formatValue } from '../units.ts';
 import { sides } from '../verdicts.ts';
 
@@ -62,7 +64,10 @@ function findingOf(found: VariantCapacity): string {
     : outcome === 'plateau'
       ? 'More sessions add latency but no throughput.'
       : 'The search cannot go higher.';
-  const range = found.range ? `, or ${rangeText(found.range)} within the model's error` : '';
+  const unmeasured = found.ranges ? '; no measurement gives its error' : '';
+  const range = found.range
+    ? `, or ${rangeText(found.range)} within the model's error`
+    : unmeasured;
   return [`Capacity is ${amount}${range}.`, relation, beyond, limitOf(found)].join(' ').trim();
 }
 
@@ -111,7 +116,7 @@ export function warningsOf(variants: Variants, names: readonly string[]): string
   );
 }
 
-/** Describes the criterion, the method and its resolution, and the error of CPU costs. */
+/** Describes the criterion, the method and its resolution, and the model's error. */
 export function notesOf(variants: Variants): string[] {
   const lengths = variants
     .flatMap(({ probes }) => probes.filter((each) => !each.isFullRun && !each.isSteady))
@@ -125,7 +130,12 @@ export function notesOf(variants: Variants): string[] {
     confirmationNote(variants),
     widest > 0 ? `Resolution ${formatPercent(widest, 1)}.` : '',
   ];
-  return [method.filter(Boolean).join(' '), ...confidenceNotes(variants)];
+  return [
+    ...closeCallNotes(closeCapacities(variants), variants),
+    ...figureNotes(variants, 'On a real server at its capacity'),
+    method.filter(Boolean).join(' '),
+    ...confidenceNotes(variants),
+  ];
 }
 
 function confirmationNote(variants: Variants): string {

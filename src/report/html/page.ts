@@ -4,6 +4,7 @@ import { reportCharts } from '../charts/sections.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import { poolNotes } from '../pool-notes.ts';
+import { rangeNotes } from '../ranges.ts';
 import { internalErrorNotes, type Report } from '../report.ts';
 import { resultTables } from '../result-table.ts';
 import { backlogLines, deadlockLines } from '../terminal/backlog.ts';
@@ -75,7 +76,7 @@ function factsOf(report: Report): string {
 
 function notes({ runs, summary }: Report): Markup[] {
   const seed = `± is the 95 % confidence interval. The sections below show seed ${runs[0]!.seed}.`;
-  const all = [...confidenceNotes(runs), ...(summary ? [seed] : [])];
+  const all = [...rangeNotes(runs), ...confidenceNotes(runs), ...(summary ? [seed] : [])];
   return all.map((note) => html`<p class="why">${note}</p>\n`);
 }
 

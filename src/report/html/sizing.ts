@@ -8,6 +8,7 @@ import {
   billRows,
   cheaperOf,
   checkLines,
+  closeCallRemark,
   costText,
   countsText,
   currentText,
@@ -105,7 +106,8 @@ ${list([...checkLines(sizing, judged), ...(winner ? headroomLines(winner) : [])]
 function frontierMarkup(sizing: Sizing): Markup {
   const losers = sizing.runnersUp.map((index) => {
     const each = sizing.candidates[index]!;
-    return `${costText(each)}, ${each.label}: ${reasonText(each)}`;
+    const reason = reasonText(each) + closeCallRemark(sizing, each.label);
+    return `${costText(each)}, ${each.label}: ${reason}`;
   });
   return html`<h2>Frontier of cost against latency, loss and downtime</h2>
 ${table(frontierRows(sizing))}<p class="why">${frontierNote(sizing)}</p>

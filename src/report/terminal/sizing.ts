@@ -10,6 +10,7 @@ import {
   billRows,
   cheaperOf,
   checkLines,
+  closeCallRemark,
   costText,
   countsText,
   currentText,
@@ -104,13 +105,16 @@ function missSection(sizing: Sizing, style: Style): string[] {
   ];
 }
 
-function runnersUpSection({ runnersUp, candidates }: Sizing, style: Style): string[] {
+function runnersUpSection(sizing: Sizing, style: Style): string[] {
+  const { runnersUp, candidates } = sizing;
   if (runnersUp.length === 0) return [];
   const shown = runnersUp.map((index) => candidates[index]!);
   const width = Math.max(...shown.map((each) => costText(each).length));
   const lines = shown.flatMap((each) => [
     `  ${costText(each).padStart(width)}  ${each.label}`,
-    ...indented([reasonText(each)], style, width + 6).map(style.faint),
+    ...indented([reasonText(each) + closeCallRemark(sizing, each.label)], style, width + 6).map(
+      style.faint,
+    ),
   ]);
   return [style.strong('runners-up'), ...lines];
 }

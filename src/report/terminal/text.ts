@@ -1,13 +1,13 @@
 import { formatCount, formatNumber, formatSeconds } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { billHint, billSections } from '../bill.ts';
-import { confidenceLines } from '../confidence.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { estimationSections } from '../estimation.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import { matchLines } from '../match.ts';
 import { poolLines } from '../pool-notes.ts';
 import { precisionLines } from '../precision.ts';
+import { rangeLines } from '../ranges.ts';
 import { internalErrorNotes, type Report } from '../report.ts';
 import { firstOfEach, verdictLines } from '../verdicts.ts';
 import { backlogLines, deadlockLines } from './backlog.ts';
@@ -38,7 +38,7 @@ export function renderText(given: Report, style: Style): string {
     ...estimationSections(first, style),
     ...(report.showsBill ? billSections(first, style) : [billHint(first, style)]),
     precisionLines(runs, style),
-    confidenceLines(runs, style),
+    rangeLines(runs, style),
     warningLines(runs, style, report.warned),
     [...backlogLines(first, style), ...poolLines(first, style), ...deadlockLines(first, style)],
     throughputPlot(first, style),

@@ -14,7 +14,7 @@ import { isDevice } from '../utilization.ts';
 import type { Confirmed } from './confirm.ts';
 import { bracketOf, isPlateau } from './next-loads.ts';
 import { checksIn, type Judged, limitingResults } from './probe.ts';
-import { rangeField } from './range.ts';
+import { rangeFields } from './range.ts';
 import type { CapacityConfirmation, CapacityOutcome, Probe, VariantCapacity } from './result.ts';
 import type { Explored } from './search.ts';
 
@@ -63,7 +63,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     outcome: outcomeOf(capacity, next, isFlat),
     today: plain(today),
     capacity: capacity && plain(capacity),
-    ...((next || isFlat) && rangeField(capacity, limit)),
+    ...((next || isFlat) && rangeFields(capacity, limit)),
     next: next && plain(next),
     headroom: capacity && headroomOf(failed ? null : found, capacity, today, isClosed),
     resolution: capacity && next && next.factor / capacity.factor - 1,

@@ -1,6 +1,7 @@
 /** The result of a capacity search. It is plain data, and `pgherd capacity --json` prints it. */
+import type { CloseCall } from '../../measure/close-calls.ts';
 import type { Matched } from '../../measure/match.ts';
-import type { ComparisonResult, Confidence } from '../../measure/result.ts';
+import type { ComparisonResult, Confidence, Ranges } from '../../measure/result.ts';
 import type { Warned } from '../../measure/warnings.ts';
 import type { Changes } from '../simulator.ts';
 import type { Resource } from '../utilization.ts';
@@ -88,10 +89,12 @@ export interface VariantCapacity extends Readonly<Warned>, Readonly<Matched> {
   readonly today: Probe;
   readonly capacity: Probe | null;
   /**
-   * The real capacity within the model's error, in transactions per second. Present if the scenario
-   * has a good or fair match and CPU is the limit.
+   * The real capacity within the model's error, in transactions per second. Absent if no limit was
+   * found, the match is poor, or the regime has no measurement.
    */
   readonly range?: { readonly low: number; readonly high: number };
+  /** The basis of `range`, with the ranges of the tail latencies in `slo` at the capacity. */
+  readonly ranges?: Ranges;
   /** The lowest load that failed; null for `plateau` and `at least`. */
   readonly next: Probe | null;
   /** Capacity as a multiple of today's load; of today's throughput in a closed loop. */
@@ -115,4 +118,6 @@ export interface CapacityReport {
   readonly version: string;
   readonly scenario: string;
   readonly variants: readonly VariantCapacity[];
+  /** Absent if the model can tell all compared variants apart. */
+  readonly closeCalls?: readonly CloseCall[];
 }

@@ -13,6 +13,7 @@ import { busiestResource } from '../../measure/utilization/busiest.ts';
 import { codedWarnings, warningFields } from '../../measure/warnings.ts';
 import { refusalsOf } from '../../run/build/refusals.ts';
 import { matchField, matchWarnings } from '../../run/match-warnings.ts';
+import { rangesField } from '../../run/ranges.ts';
 import { simulateAlone, withReferences } from '../../run/simulate.ts';
 import { claimsOf, judge, type Refused, undecided, verdictOf } from '../../run/verdict.ts';
 import { type Comparison, hasReferences, metricsOf } from '../../scenario/checks/expression.ts';
@@ -174,6 +175,7 @@ function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunRe
     ]),
     ...matchField(scenario),
     ...(confidence && { confidence }),
+    ...rangesField(scenario, Object.fromEntries(metrics)),
     bill,
     series: Object.fromEntries(mapValues(series, ({ value }) => value)),
     events: [],

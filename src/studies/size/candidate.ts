@@ -1,5 +1,7 @@
 /** A candidate during the search, and what can be known of it before it is simulated. */
+
 import type { CostCategory } from '../../measure/charges.ts';
+import type { ErrorRange } from '../../measure/error-ranges.ts';
 import type { ComparisonResult } from '../../measure/result.ts';
 import { hostCharges, proxyCharges } from '../../run/billing/hosts.ts';
 import type { Machine, Scenario } from '../../scenario/model.ts';
@@ -37,6 +39,8 @@ export interface Candidate {
   confirmation?: Confirmation;
   /** Why it is not recommended, whether or not it meets the requirements. */
   objection?: Objection;
+  /** The error of its regime, fixed when its margin is tested. */
+  cpuError?: ErrorRange;
 }
 
 /** The parts of a bill that are extrapolated from what a run used. */

@@ -4,7 +4,6 @@
  */
 import { formatPercent } from '../../kernel/format.ts';
 import type { ComparisonResult } from '../../measure/result.ts';
-import { errorOf } from '../../run/confidence.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { hasBounds, leastCpu } from './bounds.ts';
 import { type Candidate, isAlive, machineOf, problemsText, type Trial } from './candidate.ts';
@@ -17,6 +16,7 @@ import { slowDown } from './hardware.ts';
 import { loadFigures, marginResults, missedOf } from './judge.ts';
 import type { Plan } from './plan.ts';
 import { isHopeless } from './predict.ts';
+import { cpuErrorOf, cpuSlowdown } from './ranges.ts';
 import type { Objection, Recommendation } from './result.ts';
 import { pruneHopeless } from './search.ts';
 import { daysUntilFull } from './space.ts';
@@ -78,11 +78,6 @@ async function problemOf(trials: Trials, { days, tables }: Growth): Promise<stri
 function diskDays({ current }: Plan, { choice, run }: Candidate): number {
   const machine = machineOf(run!, current.primary.name);
   return daysUntilFull(current, choice, machine) ?? Number.POSITIVE_INFINITY;
-}
-
-/** Returns the factor by which a real CPU may be slower than the simulated one. */
-export function cpuSlowdown({ current }: Plan, run: Run): number {
-  return errorOf(machineOf(run, current.primary.name), run.scenario.measured).high;
 }
 
 /** Returns the baseline of a burstable instance type, and the reason that would justify it. */
@@ -164,21 +159,21 @@ class MarginSearch {
     const cpus = trials
       .measurementsFor(candidate)
       .filter((each) => hasBounds(each.run))
-      .map((each) => cpuSlowdown(plan, run) * leastCpu(each, run, plan.current.primary.name));
+      .map((each) => cpuSlowdown(plan, candidate) * leastCpu(each, run, plan.current.primary.name));
     const cpu = Math.max(0, ...cpus);
     const margin = (text: string): Objection => ({ kind: 'margin', text, missed: [] });
-    if (cpu > 1) return margin(`${this.conditions(run)}, its CPU would be saturated`);
+    if (cpu > 1) return margin(`${this.conditions(candidate)}, its CPU would be saturated`);
     const equal = trials.relativesOf(candidate).find((each) => {
       const missed = each.objection?.kind === 'margin' ? each.objection.missed : [];
       // The hardware is compared at its usual speed.
       const measured = runs.get(each)?.map(({ result }) => ({ run: each.run!, result }));
-      const isAlike = cpuSlowdown(plan, each.run!) <= cpuSlowdown(plan, run);
+      const isAlike = cpuSlowdown(plan, each) <= cpuSlowdown(plan, candidate);
       return measured && missed.length > 0 && isAlike && isHopeless(plan, measured, missed, run, 1);
     });
     if (!equal) return this.aboveBaseline(candidate, cpu, 'at least ');
     const label = labelOf(equal.choice, plan.current);
     return margin(
-      `${this.conditions(run)}, ${label} misses, and this has no more of what it lacks`,
+      `${this.conditions(candidate)}, ${label} misses, and this has no more of what it lacks`,
     );
   }
 
@@ -186,12 +181,19 @@ class MarginSearch {
     const { trials } = this;
     const { plan } = trials;
     const runs: Run[] = [];
+    candidate.cpuError = cpuErrorOf(plan, candidate);
     for (const usual of await trials.atPeaks(candidate)) {
-      const derived = usual.ok ? await this.worsened(usual.run) : usual;
+      const derived = usual.ok ? await this.worsened(usual.run, candidate) : usual;
       if (!derived.ok) return this.object(candidate, problemsText(derived.problems), []);
       runs.push(derived.run);
     }
     const results = await trials.simulate('testing the margin', runs);
+    // The runs can show a regime with a larger error, as when the grown data outgrows memory.
+    const shown = cpuErrorOf(plan, candidate, results);
+    if (shown.high > candidate.cpuError.high) {
+      candidate.cpuError = shown;
+      return this.tryOut(candidate);
+    }
     this.runs.set(candidate, results);
     const missed = missedOf(marginResults(plan, results));
     const texts = missed.map(({ text }) => text).join(' and ');
@@ -200,16 +202,16 @@ class MarginSearch {
     if (objection) candidate.objection = objection;
   }
 
-  private worsened(run: Run) {
+  private worsened(run: Run, candidate: Candidate) {
     const { plan } = this.trials;
     const values = copyOf(run);
-    slowDown(values, run, cpuSlowdown(plan, run));
+    slowDown(values, run, cpuSlowdown(plan, candidate));
     applyGrowth(values, plan.current, this.growth.tables);
     return plan.simulator.derive(run, changesTo(run, values));
   }
 
   private object(candidate: Candidate, what: string, missed: readonly ComparisonResult[]): void {
-    const text = `${this.conditions(candidate.run!)}, ${what}`;
+    const text = `${this.conditions(candidate)}, ${what}`;
     candidate.objection = { kind: 'margin', text, missed };
   }
 
@@ -222,9 +224,9 @@ class MarginSearch {
     return { kind: 'burstable', text, missed: [] };
   }
 
-  private conditions(run: Run): string {
+  private conditions(candidate: Candidate): string {
     const { days, tables } = this.growth;
-    return conditionsText(cpuSlowdown(this.trials.plan, run), tables.length > 0 ? days : 0);
+    return conditionsText(cpuSlowdown(this.trials.plan, candidate), tables.length > 0 ? days : 0);
   }
 }
 

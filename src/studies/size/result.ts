@@ -1,8 +1,9 @@
 /** The result of a search for the cheapest configuration. It is plain data, as in `--json`. */
 
+import type { CloseCall } from '../../measure/close-calls.ts';
 import type { ErrorRange } from '../../measure/error-ranges.ts';
 import type { Matched } from '../../measure/match.ts';
-import type { BillItem, ComparisonResult } from '../../measure/result.ts';
+import type { BillItem, ComparisonResult, Ranges } from '../../measure/result.ts';
 import type { Warned } from '../../measure/warnings.ts';
 
 /** `local` is self-managed PostgreSQL on the host's own disk. */
@@ -135,8 +136,10 @@ export interface Winner extends SizedCandidate {
     /** Null if the data does not grow, or the storage grows with it. */
     readonly daysUntilFull: number | null;
   };
-  /** The measured ratios of simulated to real CPU-bound throughput for such hardware. */
+  /** The measured ratios of simulated to real CPU-bound throughput in its regime. */
   readonly cpuError: ErrorRange;
+  /** The ranges of its other figures; absent in results stored by earlier versions. */
+  readonly ranges?: Ranges;
   /** The values of a self-contained scenario: the whole one, with this configuration. */
   readonly scenario: Readonly<Record<string, unknown>>;
 }
@@ -187,6 +190,8 @@ export interface Sizing extends Readonly<Warned>, Readonly<Matched> {
   readonly nearestMiss: SizedCandidate | null;
   /** Indexes into `candidates`: the nearest in cost, and the best of each storage kind. */
   readonly runnersUp: readonly number[];
+  /** The runners-up that the model cannot tell from the leading candidate; absent if none. */
+  readonly closeCalls?: readonly CloseCall[];
   /** Indexes into `candidates`: those that no other beats in cost, latency, loss and downtime. */
   readonly frontier: readonly number[];
   /** In order of fixed charges, with those that have none last. */

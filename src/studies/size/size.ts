@@ -12,6 +12,7 @@ import { STANDARD_FAILURE } from './failure.ts';
 import { sampleFrontier } from './frontier.ts';
 import { loadFigures, undecidedOf } from './judge.ts';
 import { CannotSize, planSearch } from './plan.ts';
+import { closeCandidates } from './ranges.ts';
 import { type Advice, recommend } from './recommend.ts';
 import type { Sizing, Status } from './result.ts';
 import { cheapestOf, searchCheapest } from './search.ts';
@@ -85,6 +86,9 @@ async function resultOf(
   const isUndecided = candidates.some(({ checks }) => undecidedOf(checks).length > 0);
   const nearestMiss = best || isUndecided ? null : nearestMissOf(candidates);
   const center = lead ? sizedOf(lead) : nearestMiss;
+  const runnersUp = center ? runnersUpOf(candidates, center) : [];
+  const rivals = runnersUp.map((index) => [trials.candidates[index]!, candidates[index]!] as const);
+  const closeCalls = lead && advice ? closeCandidates(plan, [lead, sizedOf(lead)], rivals) : [];
   const having = (status: Status) => candidates.filter((each) => each.status === status).length;
   const ran = (kind: 'screened' | 'confirmed' | 'failure') =>
     trials.candidates.filter((each) => each[kind]).length;
@@ -101,7 +105,8 @@ async function resultOf(
     winner,
     recommended,
     nearestMiss,
-    runnersUp: center ? runnersUpOf(candidates, center) : [],
+    runnersUp,
+    ...(closeCalls.length > 0 && { closeCalls }),
     frontier: frontierIndexes(trials, candidates, [best, advised]),
     candidates,
     counts: {

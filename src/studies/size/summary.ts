@@ -1,6 +1,5 @@
 /** Turns the state of a finished search into its result. */
 import type { ComparisonResult } from '../../measure/result.ts';
-import { errorOf } from '../../run/confidence.ts';
 import { bottleneck } from '../utilization.ts';
 import { type Candidate, machineOf } from './candidate.ts';
 import { labelOf, shoppingList, winnerScenario } from './describe.ts';
@@ -14,7 +13,8 @@ import {
   screeningResults,
 } from './judge.ts';
 import { deriveChoice } from './plan.ts';
-import { type Advice, burstableOf, cpuSlowdown } from './recommend.ts';
+import { cpuErrorOf, cpuSlowdown, rangesOf } from './ranges.ts';
+import { type Advice, burstableOf } from './recommend.ts';
 import { worstShortfall } from './requirements.ts';
 import type {
   FailureFigures,
@@ -123,7 +123,8 @@ export async function winnerOf(
     bill: result.bill ?? [],
     busiest: busiest ? { resource: busiest.name, utilization: busiest.utilization } : null,
     data: { bytes, bytesPerDay, daysUntilFull: daysUntilFull(current, choice, machine) },
-    cpuError: errorOf(machine, run.scenario.measured),
+    cpuError: cpuErrorOf(plan, candidate),
+    ranges: rangesOf(plan, candidate),
     confirmation: candidate.confirmation!,
     scenario: winnerScenario(whole.ok ? whole.run : run, result, name, sized.label),
   };
@@ -142,7 +143,7 @@ export function recommendationOf(
     ...described,
     index: candidates.indexOf(candidate),
     margin: {
-      cpuSlowdown: cpuSlowdown(plan, candidate.run!),
+      cpuSlowdown: cpuSlowdown(plan, candidate),
       growthDays: advice.growth.days,
       addedBytes: Math.round(advice.growth.tables.reduce((sum, each) => sum + each.addedBytes, 0)),
       load: loadFigures(runs),
