@@ -1,11 +1,9 @@
 /** Finds the designs whose figures are closer than the model can tell apart. */
 import { significant } from '../kernel/format.ts';
 import { PUBLISHED_ERRORS } from './published-errors.ts';
-import { read } from './reading.ts';
 import type { Change } from './regimes.ts';
 import type { RangeBasis, RunResult } from './result.ts';
-import { NEAR_LIMIT } from './utilization/limit.ts';
-import { type GroupLoad, groupLoads } from './utilization/resources.ts';
+import { areSessionsBusy } from './utilization/limit.ts';
 
 /** A design with the figure by which it is compared. */
 export interface Design {
@@ -74,7 +72,9 @@ export function closeCallsOfRuns(runs: readonly RunResult[]): CloseCall[] {
     });
   };
   const throughputs = designsBy((metric) => metric === 'throughput.tps');
-  const paced = new Set(runs.filter(keepsUp).map(({ variant }) => variant));
+  const paced = new Set(
+    runs.filter(({ metrics }) => !areSessionsBusy(metrics)).map(({ variant }) => variant),
+  );
   const cpus = designsBy((metric, server) => metric === `servers.${server}.cpu.utilization`);
   const tails = designsBy((metric) => metric === 'latency.p99');
   return [
@@ -91,15 +91,6 @@ export function closeCallsOfRuns(runs: readonly RunResult[]): CloseCall[] {
       tails.filter(({ name }) => paced.has(name)),
     ),
   ];
-}
-
-/** Whether a run completes what its clients ask for, so that a faster server would add little. */
-function keepsUp({ metrics }: RunResult): boolean {
-  const groups = groupLoads(metrics);
-  const spare = groups.filter(({ busy, sessions }) => busy < NEAR_LIMIT * sessions);
-  const done = ({ name }: GroupLoad) => read(metrics).amount(`clients.${name}.throughput.tps`);
-  const total = (some: readonly GroupLoad[]) => some.reduce((sum, each) => sum + done(each), 0);
-  return total(spare) > total(groups) / 2;
 }
 
 function changeOf(a: Design['basis'], b: Design['basis']): Change {

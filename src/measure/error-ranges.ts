@@ -1,7 +1,7 @@
 /** The errors of simulated throughput, by kind of prediction. */
 import { significant } from '../kernel/format.ts';
 import { PUBLISHED_ERRORS } from './published-errors.ts';
-import type { PublishedRange, Regime } from './regimes.ts';
+import type { Regime } from './regimes.ts';
 
 /** A profile whose check by `pgherd calibrate` is off by more than this has failed it. */
 export const LARGEST_CHECK_ERROR = 0.25;
@@ -39,16 +39,14 @@ export interface ErrorRange {
  */
 export const EXTRAPOLATION_FACTOR = 1.5;
 
-const { throughput, tail, profile } = PUBLISHED_ERRORS;
+const { profile } = PUBLISHED_ERRORS;
 
 export const PROFILE_ERROR = symmetricRange('reference-profile', profile.median, profile.worst);
 
-/** The ratios of simulated to published p99 latency at saturation; null if too few are known. */
-export const TAIL_ERROR: PublishedRange | null = tail;
-
 /** Returns the error of default costs in a regime. */
 export function publishedError(regime: Regime): ErrorRange {
-  return { basis: regime === 'many-cores' ? regime : 'cloud', regime, ...throughput[regime] };
+  const basis = regime === 'many-cores' ? regime : 'cloud';
+  return { basis, regime, ...PUBLISHED_ERRORS.throughput[regime] };
 }
 
 /** Returns false for a range that is borrowed because its regime has no published result. */

@@ -49,7 +49,7 @@ export function basisText(basis: Confidence | RangeBasis): string {
   const { costs, error } = basis;
   const isBorrowed = 'limit' in basis && basis.limit && !basis.isMeasured && hasMeasurements(error);
   const caveat = isBorrowed
-    ? ` No measurement exists for a run limited by ${LIMITS[basis.limit!]}, so its error may differ.`
+    ? ` No published run is limited by ${LIMITS[basis.limit!]}, so this range is borrowed.`
     : '';
   return `costs come from ${ORIGINS[costs]}. ${errorText(error)}${caveat}`;
 }
@@ -71,7 +71,7 @@ function statementsOf({ confidence = [], ranges }: Stated) {
 function errorText(error: ErrorRange): string {
   const { basis, median, low, high, matchFactor, regime, points } = error;
   const setting = regime ? ` with ${REGIMES[regime]}` : '';
-  if (!hasMeasurements(error)) return `No measurement exists for runs${setting}.`;
+  if (!hasMeasurements(error)) return `No published measurement exists for runs${setting}.`;
   const range = `${low.toFixed(2)} to ${high.toFixed(2)} times the real one`;
   if (basis === 'measured-cpu' || matchFactor !== undefined) {
     const change = basis === 'measured-cpu' ? 'another load' : 'what the fit did not measure';

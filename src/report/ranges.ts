@@ -87,7 +87,8 @@ export function closeCallNotes(calls: readonly CloseCall[], runs: readonly Range
   }
   return [...notes.values()].map(({ call: { figure, change, margin }, pairs }) =>
     margin === null
-      ? `No measurement says whether these really differ in ${FIGURES[figure]}: ${listed(pairs)}.`
+      ? `No published measurement says whether these really differ in ${FIGURES[figure]}: ` +
+        `${listed(pairs)}.`
       : `Closer in ${FIGURES[figure]} than the model can tell: ${listed(pairs)}. It takes ` +
         `${gapText(margin)} to rank ${CHANGES[change]}.`,
   );

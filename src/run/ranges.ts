@@ -1,7 +1,8 @@
 /** Turns the model's error into ranges of the figures that a decision rests on. */
 import { formatBytes, significant } from '../kernel/format.ts';
-import { type ErrorRange, hasMeasurements, TAIL_ERROR } from '../measure/error-ranges.ts';
+import { type ErrorRange, hasMeasurements } from '../measure/error-ranges.ts';
 import { isPoorMatch } from '../measure/match.ts';
+import { PUBLISHED_ERRORS } from '../measure/published-errors.ts';
 import { type Metrics, partsOf, read } from '../measure/reading.ts';
 import type { FigureRange, RangeBasis, Ranges } from '../measure/result.ts';
 import { type LimitKind, limitOf } from '../measure/utilization/limit.ts';
@@ -113,10 +114,11 @@ export function figureRanges(
  * both the published error of p99 and a server that is faster or slower by `error`.
  */
 export function tailRange(metric: string, value: number, error: ErrorRange): FigureRange {
+  const { tail } = PUBLISHED_ERRORS;
   const isCovered = ['p90', 'p95', 'p99'].includes(TAIL.exec(metric)![1]!);
-  if (!TAIL_ERROR || !isCovered || !hasMeasurements(error)) return unmeasured(metric, value);
-  const low = Math.min(error.low, 1 / TAIL_ERROR.high);
-  return figure(metric, value, value * low, value * Math.max(error.high, 1 / TAIL_ERROR.low));
+  if (!tail || !isCovered || !hasMeasurements(error)) return unmeasured(metric, value);
+  const low = Math.min(error.low, 1 / tail.high);
+  return figure(metric, value, value * low, value * Math.max(error.high, 1 / tail.low));
 }
 
 export function isTailLatency(metric: string): boolean {

@@ -4,11 +4,13 @@ import { recorded } from '../../bench/fidelity/cloud/record.ts';
 import { replay } from '../../bench/fidelity/cloud/replay.ts';
 import { sampleOf } from '../helpers/sample.ts';
 
-/** If this fails, run `npm run fidelity -- --cloud` and update `src/measure/error-ranges.ts`. */
-it.each(sampleOf(CLOUD_POINTS, 4))(
+const RECORDED = CLOUD_POINTS.filter(({ name }) => name in recorded());
+
+/** If this fails, run `npm run fidelity -- --cloud`. */
+it.each(sampleOf(RECORDED, 4))(
   '$name is within 5% of its recorded throughput',
   (point) => {
-    const ratio = replay(point).metrics['throughput.tps']! / recorded()[point.name]!;
+    const ratio = replay(point).metrics['throughput.tps']! / recorded()[point.name]!.tps;
     expect(Math.abs(ratio - 1)).toBeLessThan(0.05);
   },
   120_000,

@@ -6,8 +6,11 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { EXTRAPOLATION_FACTOR } from '../../src/measure/error-ranges.ts';
 import { errorOf } from '../../src/run/confidence.ts';
 import { findSize } from '../../src/studies/size/size.ts';
+import { useFixedErrors } from '../helpers/fixed-errors.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
+
+useFixedErrors();
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-match-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -63,7 +66,8 @@ const capacity = (text, ...words) =>
 describe('the error range', () => {
   function rangeOn(db, section) {
     const { hosts, measured } = loaded(scenario(section, { hardware: { db } })).scenario;
-    return errorOf([...hosts.values()][0].machine, measured);
+    const { machine } = [...hosts.values()][0];
+    return errorOf(machine, measured, machine.cores > 32 ? 'many-cores' : 'remote-client');
   }
   const unnamed = { instance: undefined };
 
@@ -84,8 +88,8 @@ describe('the error range', () => {
     ['far more cores', { instance: 'm7g.16xlarge' }, {}],
   ])('on %s widens the range of default costs', (_, db, more) => {
     const [fitted, plain] = [rangeOn(db, measured(0.8, more)), rangeOn(db, undefined)];
-    expect(fitted.high).toBeCloseTo(plain.high / 0.8, 1);
-    expect(fitted.low).toBeCloseTo(plain.low * 0.8, 2);
+    expect(fitted.high).toBeCloseTo(Math.max(plain.high, EXTRAPOLATION_FACTOR) / 0.8, 1);
+    expect(fitted.low).toBeCloseTo(Math.min(plain.low, 1 / EXTRAPOLATION_FACTOR) * 0.8, 2);
   });
 
   test('of a scenario that was never fitted is that of default costs', () => {

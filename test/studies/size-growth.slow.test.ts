@@ -1,7 +1,10 @@
 /** Growth in `size`, on planned statements. The oracle is a run of the later data, as written. */
 import { afterAll, expect, test } from 'vitest';
 import { findSize } from '../../src/studies/size/size.ts';
+import { useFixedErrors } from '../helpers/fixed-errors.ts';
 import { load, removePlans } from './ladder-harness.ts';
+
+useFixedErrors();
 
 afterAll(removePlans);
 

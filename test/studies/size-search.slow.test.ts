@@ -1,13 +1,16 @@
 /** The logic of `size`, against a closed form and against the exhaustive search. */
 import { describe, expect, test } from 'vitest';
 import { findInstance } from '../../src/hardware/presets/instances.ts';
-import { CLOUD_ERROR } from '../../src/measure/error-ranges.ts';
+import { publishedError } from '../../src/measure/error-ranges.ts';
 import { renderSizing } from '../../src/report/terminal/sizing.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
 import { applyGrowth } from '../../src/studies/size/grown-data.ts';
 import { findSize } from '../../src/studies/size/size.ts';
 import { copyOf } from '../../src/studies/size/values.ts';
+import { useFixedErrors } from '../helpers/fixed-errors.ts';
 import { loaded, ROW_BYTES, stubSimulator } from './size-stub.ts';
+
+useFixedErrors();
 
 const SERIES = '{instances: [m7g.medium, m7g.large, m7g.xlarge, m7g.2xlarge], disks: [gp3]}';
 
@@ -44,10 +47,35 @@ describe('the recommendation', () => {
     expect(sizing.winner.objection.kind).toBe('margin');
     const { choice, margin, scenario: written } = sizing.recommended;
     expect(choice.instance).toBe('m7g.xlarge');
-    expect(margin.load.cpu).toBeCloseTo((1.5 * CLOUD_ERROR.high) / 4, 3);
+    expect(margin.load.cpu).toBeCloseTo((1.5 * publishedError('remote-client').high) / 4, 3);
     expect(written.hardware.db.instance).toBe('m7g.xlarge');
     expect(written.hardware.db.speed).toBeUndefined();
     expect(textOf(sizing)).toMatch(/★ recommended: .*m7g\.xlarge.*cheapest that .*m7g\.large/);
+  });
+
+  test('allows for the larger error of a regime that only its own runs show', async () => {
+    const { simulator } = stubSimulator({ demands: { app: busy(0.9) } });
+    const reading = async (requests) =>
+      (await simulator.simulate(requests)).map((result) => ({
+        ...result,
+        metrics: { ...result.metrics, 'storage.read_latency.count': 1000 },
+      }));
+    const run = loaded(scenario({ slo: 'latency.p99 < 1s' }));
+    const cached = await findSize(run, simulator);
+    const { recommended } = await findSize(run, { ...simulator, simulate: reading });
+    expect(cached.recommended.choice.instance).toBe('m7g.large');
+    expect(recommended.choice.instance).toBe('m7g.xlarge');
+    expect(recommended.cpuError.regime).toBe('large-data');
+    expect(recommended.margin.load.cpu).toBeCloseTo((0.9 * recommended.cpuError.high) / 4, 3);
+  });
+
+  test('marks a runner-up that the model cannot tell from it', async () => {
+    const size = '{instances: [m7g.xlarge, m7i.xlarge, m7g.4xlarge], disks: [gp3]}';
+    const parts = { slo: 'latency.p99 < 1s', size };
+    const sizing = await search(parts, { demands: { app: busy(1) } }, { exhaustive: true });
+    expect(sizing.closeCalls).toMatchObject([{ figure: 'cpu', change: 'hardware' }]);
+    expect(sizing.closeCalls[0].designs[1]).toContain('m7i.xlarge');
+    expect(textOf(sizing)).toMatch(/on a real server: p99 latency .* than the model can tell/);
   });
 
   test('is the cheapest candidate if that has the margin', async () => {

@@ -9,6 +9,9 @@ import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { planSearch } from '../../src/studies/size/plan.ts';
 import { findSize } from '../../src/studies/size/size.ts';
 import { choicesOf } from '../../src/studies/size/space.ts';
+import { useFixedErrors } from '../helpers/fixed-errors.ts';
+
+useFixedErrors();
 
 const scenarioWith = (rate, rest) => `
 duration: 2s

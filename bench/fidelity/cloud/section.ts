@@ -8,22 +8,24 @@ import { medianError, nameOf, rankedPairs, type Scored, worstFactor } from './sc
 export const CLOUD_HEADING = '## Published cloud results\n';
 
 const METHOD = `\`npm run fidelity -- --cloud\` rewrites this section alone. It replays
-published pgbench runs (PostgreSQL 18, prepared statements) with the default costs and scheduler,
-one seed each.
+published pgbench runs with the default costs and scheduler, one seed each, and generates
+\`src/measure/published-errors.ts\`. A point that has not been recorded yet is left out.
 Alternate points of a list that was fixed beforehand form the two halves. Constants were chosen on
 the errors of the **fitted** half only. The **held-out** half is not fully independent: most of its
 points come from the same benchmarks, and its published figures were available.
 
 The sources omit parts of their set-ups, so the replay assumes the following:
 
-- The round-trip time is a lone client's published latency per statement, less 20 µs. The RDS runs
-  have no such figure and use the default.
+- The round-trip time is a lone client's published latency per statement, less 20 µs. Runs without
+  such a figure use the default.
 - A local pgbench uses 10 µs of CPU per round trip. A remote one is never the limit.
-- GCP disks are 300 GB pd-ssd volumes. The 88-thread machine is not named in its result files; it
-  is simulated with the generic CPU and two threads per core.
-- Connections are open at the start. A run covers about 50,000 statements, not the source's minutes.
-  The RDS runs start in the steady state and last 5 s; the others start with no full-page
-  images due.
+- GCP disks are 300 GB pd-ssd volumes. The sources do not name the 88-thread machine or Neon's CPUs;
+  they are simulated with the generic CPU and two threads per core.
+- Connections are open at the start. A run covers about 50,000 statements, not the source's minutes,
+  and starts with no full-page images due. Runs on managed services start in the steady state
+  instead, and cover 4,000 to 30,000 transactions.
+
+\`bench/fidelity/cloud/benchmarks.ts\` has the version, query mode, disk and settings of each.
 `;
 
 export function cloudSection(points: readonly Scored[]): string {

@@ -28,7 +28,7 @@ export interface Limit {
 }
 
 /** A device or a group of sessions that is less busy than this is far from its limit. */
-export const NEAR_LIMIT = 0.5;
+const NEAR_LIMIT = 0.5;
 
 /** The first pattern that matches a wait event gives its kind. Other events count as CPU. */
 const WAITS: readonly (readonly [RegExp, LimitKind])[] = [
@@ -51,15 +51,24 @@ export function waitKind(event: string): LimitKind | null {
 export function limitOf(metrics: Metrics): Limit | null {
   const resources = resourcesOf(metrics);
   const device = resources.find(isDevice);
-  const groups = groupLoads(metrics);
-  const isWaiting = groups.some(({ busy, sessions }) => busy > NEAR_LIMIT * sessions);
+  const isWaiting = areSessionsBusy(metrics);
   if (device && device.utilization >= (isWaiting ? SATURATED : NEAR_LIMIT))
     return { kind: device.kind as ResourceKind & LimitKind, subject: device.subject };
   if (!isWaiting) return null;
   const active = read(metrics).total('servers.<server>.connections.active');
-  const busy = groups.reduce((sum, each) => sum + each.busy, 0);
+  const busy = groupLoads(metrics).reduce((sum, each) => sum + each.busy, 0);
   const isQueued = resources.some((each) => each.kind === 'pool' && each.utilization >= SATURATED);
   return { kind: active < busy / 2 && !isQueued ? 'round-trips' : mainWait(metrics), subject: '' };
+}
+
+/** Whether most transactions come from client groups whose sessions are mostly busy. */
+export function areSessionsBusy(metrics: Metrics): boolean {
+  let balance = 0;
+  for (const { name, busy, sessions } of groupLoads(metrics)) {
+    const done = read(metrics).amount(`clients.${name}.throughput.tps`);
+    balance += busy > NEAR_LIMIT * sessions ? done : -done;
+  }
+  return balance > 0;
 }
 
 /** Locks whose holders mostly sleep are decided by those sleeps. */

@@ -51,8 +51,8 @@ export function rangesOf(plan: Plan, { screened, confirmed }: Candidate): Ranges
 }
 
 /**
- * Compares `lead` with each of `rivals` that ran: by CPU utilization under the same arrivals, and
- * by throughput in a closed loop.
+ * Compares `lead` with each of `rivals` that ran on another instance type or storage kind: by CPU
+ * utilization under the same arrivals, and by throughput in a closed loop.
  */
 export function closeCandidates(
   plan: Plan,
@@ -66,7 +66,11 @@ export function closeCandidates(
     basis: rangesOf(plan, candidate),
   });
   const own = designOf(lead);
+  const { instance, storage } = lead[0].choice;
   return rivals
-    .filter(([{ screened }]) => screened)
+    .filter(
+      ([{ screened, choice }]) =>
+        screened && (choice.instance !== instance || choice.storage !== storage),
+    )
     .flatMap((rival) => closeCall(figure, own, designOf(rival)) ?? []);
 }

@@ -1,0 +1,196 @@
+/** The ranges of a run's figures. Most cases are metrics of a model with a closed form. */
+import { describe, expect, it } from 'vitest';
+import { loadScenario, simulate } from '../../src/index.ts';
+import { closeCallsOfRuns } from '../../src/measure/close-calls.ts';
+import { confidenceNotes } from '../../src/report/confidence.ts';
+import { renderHtml } from '../../src/report/html/page.ts';
+import { renderJson } from '../../src/report/json.ts';
+import { rangeNotes } from '../../src/report/ranges.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
+import { renderText } from '../../src/report/terminal/text.ts';
+import { rangesField } from '../../src/run/ranges.ts';
+import { regimeOf } from '../../src/run/regime.ts';
+import { rangeFields } from '../../src/studies/capacity/range.ts';
+import { FIXED_ERRORS, useFixedErrors } from '../helpers/fixed-errors.ts';
+import { failover, run } from '../report/fixtures.ts';
+
+useFixedErrors();
+
+const { low: LOW, high: HIGH } = FIXED_ERRORS.throughput['remote-client'];
+
+function loaded(...set) {
+  const text = `
+duration: 150ms
+warmup: 50ms
+network: {zones: {a: us-east-2, b: us-east-2, c: us-east-2}}
+hardware: {db: {instance: m6i.large}}
+hosts: {db: {hardware: db, zone: a}}
+servers: {pg1: {host: db}}
+workload:
+  pgbench: {scale: 1}
+  transactions: {t: {builtin: tpcb-like}}
+  clients: {app: {count: 10, run: t, connect: pg1, zone: a}}
+`;
+  const result = loadScenario(text, { set });
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  return result.runs[0];
+}
+
+const NEON = 'servers.pg1.storage={kind: neon}';
+const CALIBRATED =
+  'hardware.db.profile={costs: {message: 9us}, calibration: {check_error: 0.1, cores: 2}}';
+const READS = { 'storage.read_latency.count': 500, 'servers.pg1.buffers.hits': 10_000 };
+const PLAIN = loaded().scenario;
+
+/** Returns the metrics of ten sessions that are busy for the share `busy` of their time. */
+function metricsOf({ tps = 1000, busy = 1, cpu = 1, isOpen = false, ...more } = {}) {
+  return {
+    'throughput.tps': tps,
+    'latency.p99': 0.02,
+    'clients.app.sessions': 10,
+    'clients.app.throughput.tps': tps,
+    'clients.app.offered.tps': isOpen ? tps : null,
+    'clients.app.latency.service.mean': (10 * busy) / tps,
+    'servers.pg1.cpu.utilization': cpu,
+    'servers.pg1.connections.active': 10 * busy,
+    ...more,
+  };
+}
+
+const rangesOf = (load, scenario = PLAIN) => rangesField(scenario, metricsOf(load)).ranges;
+const figureOf = (ranges, name) => ranges.figures.find(({ metric }) => metric === name);
+const notesOf = (ranges) => confidenceNotes([run({ ranges })]).join(' ');
+
+describe('the regime', () => {
+  it.each([
+    ['remote-client', [], {}],
+    ['remote-client', [], { ...READS, 'storage.read_latency.count': 5 }],
+    ['local-client', ['workload.clients.app.host=db'], {}],
+    ['many-cores', ['hardware.db.instance=m6i.12xlarge', 'workload.clients.app.host=db'], {}],
+    ['large-data', ['hardware.db.instance=m6i.12xlarge'], READS],
+    ['large-data', [], metricsOf({ cpu: 0.2, 'servers.pg1.disk.utilization': 0.9 })],
+    ['separated-storage', [NEON], READS],
+  ])('is %s with %j', (regime, set, metrics) => {
+    expect(regimeOf(loaded(...set).scenario, 'pg1', metrics)).toBe(regime);
+  });
+});
+
+describe('a closed loop', () => {
+  it.each([
+    ['cpu', {}],
+    ['wal-flush', { cpu: 0.2, 'waits.LWLock.WALWrite': 0.8, 'waits.CPU': 0.2 }],
+    ['locks', { cpu: 0.2, 'waits.Lock.tuple': 0.8, 'waits.CPU': 0.2 }],
+    ['round-trips', { cpu: 0.2, 'servers.pg1.connections.active': 1 }],
+  ])('that is limited by %s has a range of throughput and of p99', (limit, load) => {
+    const ranges = rangesOf(load);
+    expect(ranges).toMatchObject({ limit, isMeasured: true });
+    expect(figureOf(ranges, 'throughput.tps').low).toBeCloseTo(1000 / HIGH, 0);
+    expect(figureOf(ranges, 'throughput.tps').high).toBeCloseTo(1000 / LOW, -1);
+    expect(figureOf(ranges, 'latency.p99')).toMatchObject({ low: 0.0114, high: 0.08 });
+  });
+
+  it('with think time follows the response time law', () => {
+    const { low } = figureOf(rangesOf({ busy: 0.6, cpu: 0.3 }), 'throughput.tps');
+    expect(low).toBeCloseTo(10 / (0.004 + 0.006 * HIGH), 0);
+  });
+
+  it('says that no published run has its limit, or its regime', () => {
+    const waiting = rangesOf({ cpu: 0.1, 'waits.IPC.SyncRep': 1 });
+    expect(waiting.isMeasured).toBe(false);
+    expect(notesOf(waiting)).toContain('No published run is limited by a synchronous standby');
+    const ranges = rangesOf({}, loaded(NEON).scenario);
+    expect(ranges.figures.map(({ low }) => low)).toEqual([null, null]);
+    expect(notesOf(ranges)).toContain('No published measurement exists for runs with separated');
+  });
+
+  it('keeps a calibration only for the CPU on cached data', () => {
+    const { scenario } = loaded(CALIBRATED);
+    expect(rangesOf({}, scenario).error.basis).toBe('calibration-check');
+    expect(rangesOf(READS, scenario).error).toMatchObject({ regime: 'large-data' });
+    expect(rangesOf({ cpu: 0.1, 'waits.IO.WalSync': 1 }, scenario).error.basis).toBe('cloud');
+  });
+});
+
+describe('a run has no ranges', () => {
+  const crashing = loaded('faults=[{at: 100ms, crash: pg1}]').scenario;
+  it.each([
+    ['far from any limit', { isOpen: true, busy: 0.1, cpu: 0.3 }, PLAIN],
+    ['if sessions mostly think', { busy: 0.05, cpu: 0.1 }, PLAIN],
+    ['behind a sleep', { cpu: 0.01, 'waits.Lock.tuple': 0.9, 'waits.Timeout.PgSleep': 0.1 }, PLAIN],
+    ['if a fault interrupts it', { 'outage.write': 30 }, crashing],
+  ])('%s', (_, load, scenario) => {
+    expect(rangesOf(load, scenario)).toBeUndefined();
+  });
+});
+
+describe('an open loop', () => {
+  it('has ranges for what its slo names', () => {
+    const slo = 'slo=[servers.pg1.cpu.utilization < 60%, latency.p99 < 1s, latency.max < 2s]';
+    const load = { isOpen: true, busy: 0.1, cpu: 0.3, 'latency.max': 0.1 };
+    expect(rangesOf(load, loaded(slo).scenario).figures).toMatchObject([
+      { low: expect.closeTo(0.3 * LOW), high: expect.closeTo(0.3 * HIGH) },
+      { metric: 'latency.p99', high: 0.08 },
+      { metric: 'latency.max', low: null },
+    ]);
+  });
+
+  it('that may saturate a real server has no bound on latency, and no more than its arrivals', () => {
+    expect(rangesOf({ isOpen: true, busy: 0.2, cpu: 0.8 }).figures).toMatchObject([
+      { metric: 'throughput.tps', low: expect.closeTo(1000 / (0.8 * HIGH), 0), high: 1000 },
+      { metric: 'servers.pg1.cpu.utilization', high: 1 },
+      { metric: 'latency.p99', low: 0.0114, high: null },
+    ]);
+  });
+});
+
+describe('two designs', () => {
+  const design = (variant, load, ...set) => {
+    const metrics = metricsOf(load);
+    return run({ variant, metrics, ...rangesField(loaded(...set).scenario, metrics) });
+  };
+  const base = () => design('base', {});
+  const ARM = 'hardware.db.instance=m7g.large';
+
+  it.each([
+    [1050, [], 'setting'],
+    [1300, [], undefined],
+    [1300, [ARM], 'hardware'],
+    [1800, [ARM], undefined],
+    [1800, ['workload.clients.app.host=db'], 'regime'],
+  ])('at 1,000 and %d tps with %j are a close call of the kind %s', (tps, set, change) => {
+    expect(closeCallsOfRuns([base(), design('other', { tps }, ...set)])[0]?.change).toBe(change);
+  });
+
+  it('under the same arrivals are compared by CPU and p99, not by throughput', () => {
+    const open = (cpu) => ({ isOpen: true, busy: 0.2, cpu });
+    const calls = closeCallsOfRuns([design('a', open(0.9)), design('b', open(0.75), ARM)]);
+    expect(calls.map(({ figure }) => figure)).toEqual(['cpu', 'p99']);
+  });
+
+  it('are not ranked without a measurement', () => {
+    const notes = rangeNotes([base(), design('neon', { tps: 1800 }, NEON)]);
+    expect(notes.at(-1)).toMatch(/^No published measurement says .* base and neon/);
+  });
+});
+
+it('a capacity has the range of its regime, also if only write-back shows the limit', () => {
+  const metrics = metricsOf({ isOpen: true, busy: 0.1, cpu: 0.2 });
+  const result = { metrics, writeBack: [{ server: 'pg1', demand: 1.1 }] };
+  const probe = { load: 1000, trial: { run: loaded(), result } };
+  expect(rangeFields(probe, probe)).toMatchObject({
+    range: { low: 400, high: 1250 },
+    ranges: { regime: 'large-data', limit: 'disk' },
+  });
+});
+
+it('a run on one hot row shows its range in the terminal, on the page and in the JSON', () => {
+  const result = simulate(loaded());
+  const report = { ...failover, runs: [result, { ...result, variant: 'twin' }] };
+  for (const output of [renderText(report, plainStyle(400)), renderHtml(report)]) {
+    expect(output).toMatch(/On a real server \(base\): throughput [\d,]+\/s to [\d,]+\/s; p99/);
+    expect(output).toContain('Closer in throughput than the model can tell: base and twin');
+  }
+  const { runs, closeCalls } = JSON.parse(renderJson(report));
+  expect(runs[0].ranges).toMatchObject({ regime: 'remote-client', limit: 'locks' });
+  expect(closeCalls).toMatchObject([{ designs: ['base', 'twin'], factor: 1 }]);
+});
