@@ -19,7 +19,7 @@ const ORIGINS: Readonly<Record<Confidence['costs'], string>> = {
 
 type Stated = Pick<RunResult, 'variant' | 'confidence' | 'ranges' | 'match'>;
 
-/** Returns one note for each combination of limit, origin and error, naming its runs and servers. */
+/** Returns one note for each origin and error range, naming its runs and servers. */
 export function confidenceNotes(runs: readonly Stated[]): string[] {
   type Note = { lead: string; text: string; servers: Set<string>; variants: Set<string> };
   const notes = new Map<string, Note>();
@@ -44,7 +44,7 @@ export function confidenceNotes(runs: readonly Stated[]): string[] {
   });
 }
 
-/** Says where the costs and the range of a server come from, and whether a measurement is missing. */
+/** Says where the costs and the range of a server come from, or that no measurement exists. */
 export function basisText(basis: Confidence | RangeBasis): string {
   const { costs, error } = basis;
   const isBorrowed = 'limit' in basis && basis.limit && !basis.isMeasured && hasMeasurements(error);

@@ -5,7 +5,7 @@ import { type ErrorRange, hasMeasurements } from '../measure/error-ranges.ts';
 import { isPoorMatch } from '../measure/match.ts';
 import type { ComparisonResult } from '../measure/result.ts';
 import { STANDARD_FAILURE } from '../studies/size/failure.ts';
-import { conditionsText } from '../studies/size/recommend.ts';
+import { conditionsText } from '../studies/size/margin/recommend.ts';
 import type {
   Confirmation,
   Recommendation,
@@ -95,7 +95,7 @@ function errorName(error: ErrorRange): string {
     : 'of the model’s measured error';
 }
 
-/** Returns a remark for the runner-up with this label, if the model cannot tell it from the lead. */
+/** Returns a remark if the model cannot tell the runner-up with this label from the lead. */
 export function closeCallRemark({ closeCalls = [] }: Sizing, label: string): string {
   const call = closeCalls.find(({ designs }) => designs[1] === label);
   if (!call) return '';

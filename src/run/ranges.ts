@@ -59,7 +59,7 @@ export function sloMetrics({ slo }: Scenario): string[] {
   return slo.flatMap(metricsOf).map(({ name }) => name);
 }
 
-/** Returns the limit of a run, with the regime and the error of the server that is nearest to it. */
+/** Returns the limit of a run, with the regime and the error of the server nearest to it. */
 export function rangeBasis(scenario: Scenario, metrics: Metrics): RangeBasis {
   const { servers } = scenario;
   const found = limitOf(metrics);

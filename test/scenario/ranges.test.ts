@@ -134,7 +134,7 @@ describe('an open loop', () => {
     ]);
   });
 
-  it('that may saturate a real server has no bound on latency, and no more than its arrivals', () => {
+  it('that may saturate a real server has no bound on latency', () => {
     expect(rangesOf({ isOpen: true, busy: 0.2, cpu: 0.8 }).figures).toMatchObject([
       { metric: 'throughput.tps', low: expect.closeTo(1000 / (0.8 * HIGH), 0), high: 1000 },
       { metric: 'servers.pg1.cpu.utilization', high: 1 },

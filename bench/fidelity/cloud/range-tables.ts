@@ -17,8 +17,9 @@ const RANGES = `### Error ranges
 
 Results state these ranges. Each is a 90% prediction interval (Student's t) for the logarithm of the
 ratio, from the held-out points of its regime and centred on their mean. A regime with fewer than
-${LEAST_OWN_POINTS} of them takes its variance from all regimes, and one with none takes the interval of all
-held-out points. A range is then widened to contain every point of its regime, fitted or not.
+${LEAST_OWN_POINTS} of them takes its variance from all regimes, and one with none takes
+the interval of all held-out points.
+A range is then widened to contain every point of its regime, fitted or not.
 **Inside** counts the held-out points that lie in the range derived without them. Points of one
 source have similar errors, so a result from a new source is less likely to be inside.
 `;
@@ -28,8 +29,8 @@ const MARGINS = `### Margins of a comparison
 Two simulated figures are in the right order nine times in ten if they differ by these factors. They
 come from the differences between the log ratios of two points, at least one of them held out, so
 errors that both share cancel. The two points have the same regime and hardware, the same regime,
-script and source, or only the same script. A regime with fewer than ${LEAST_SAMPLES} such pairs takes those of
-the regimes up to 32 vCPUs.
+script and source, or only the same script. A regime with fewer than ${LEAST_SAMPLES} such pairs
+takes those of the regimes up to 32 vCPUs.
 `;
 
 const NONE = 'no measurement';

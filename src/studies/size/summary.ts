@@ -12,9 +12,9 @@ import {
   missedOf,
   screeningResults,
 } from './judge.ts';
+import { cpuErrorOf, cpuSlowdown, rangesOf } from './margin/ranges.ts';
+import { type Advice, burstableOf } from './margin/recommend.ts';
 import { deriveChoice } from './plan.ts';
-import { cpuErrorOf, cpuSlowdown, rangesOf } from './ranges.ts';
-import { type Advice, burstableOf } from './recommend.ts';
 import { worstShortfall } from './requirements.ts';
 import type {
   FailureFigures,

@@ -1,15 +1,15 @@
 /** Applies the error of each candidate's regime to its figures, and finds the close calls. */
-import { type CloseCall, closeCall, type Design } from '../../measure/close-calls.ts';
-import type { ErrorRange } from '../../measure/error-ranges.ts';
-import { read } from '../../measure/reading.ts';
-import type { Ranges } from '../../measure/result.ts';
-import { serverConfidence } from '../../run/confidence.ts';
-import { figureRanges, rangeBasis, sloMetrics } from '../../run/ranges.ts';
-import { withWriteBack } from '../utilization.ts';
-import type { Candidate, Trial } from './candidate.ts';
-import type { Plan } from './plan.ts';
-import { isOpenLoop } from './requirements.ts';
-import type { SizedCandidate } from './result.ts';
+import { type CloseCall, closeCall, type Design } from '../../../measure/close-calls.ts';
+import type { ErrorRange } from '../../../measure/error-ranges.ts';
+import { read } from '../../../measure/reading.ts';
+import type { Ranges } from '../../../measure/result.ts';
+import { serverConfidence } from '../../../run/confidence.ts';
+import { figureRanges, rangeBasis, sloMetrics } from '../../../run/ranges.ts';
+import { withWriteBack } from '../../utilization.ts';
+import type { Candidate, Trial } from '../candidate.ts';
+import type { Plan } from '../plan.ts';
+import { isOpenLoop } from '../requirements.ts';
+import type { SizedCandidate } from '../result.ts';
 
 /**
  * Returns the error of a candidate's CPU times: the largest that its regime has in `trials`. By

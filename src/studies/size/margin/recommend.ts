@@ -2,26 +2,26 @@
  * Finds the cheapest candidate that still meets the requirements with its CPU at the bad end of
  * the model's error range and its data as large as after `growth_days`.
  */
-import { formatPercent } from '../../kernel/format.ts';
-import type { ComparisonResult } from '../../measure/result.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { hasBounds, leastCpu } from './bounds.ts';
-import { type Candidate, isAlive, machineOf, problemsText, type Trial } from './candidate.ts';
-import { confirm } from './confirm.ts';
-import { byCost } from './costs.ts';
-import { labelOf } from './describe.ts';
-import { applyGrowth, type GrownTable, grownTables } from './grown-data.ts';
-import { GROWTH_DAYS } from './growth.ts';
-import { slowDown } from './hardware.ts';
-import { loadFigures, marginResults, missedOf } from './judge.ts';
-import type { Plan } from './plan.ts';
-import { isHopeless } from './predict.ts';
+import { formatPercent } from '../../../kernel/format.ts';
+import type { ComparisonResult } from '../../../measure/result.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { hasBounds, leastCpu } from '../bounds.ts';
+import { type Candidate, isAlive, machineOf, problemsText, type Trial } from '../candidate.ts';
+import { confirm } from '../confirm.ts';
+import { byCost } from '../costs.ts';
+import { labelOf } from '../describe.ts';
+import { applyGrowth, type GrownTable, grownTables } from '../grown-data.ts';
+import { GROWTH_DAYS } from '../growth.ts';
+import { slowDown } from '../hardware.ts';
+import { loadFigures, marginResults, missedOf } from '../judge.ts';
+import type { Plan } from '../plan.ts';
+import { isHopeless } from '../predict.ts';
+import type { Objection, Recommendation } from '../result.ts';
+import { pruneHopeless } from '../search.ts';
+import { daysUntilFull } from '../space.ts';
+import type { Trials } from '../trials.ts';
+import { changesTo, copyOf } from '../values.ts';
 import { cpuErrorOf, cpuSlowdown } from './ranges.ts';
-import type { Objection, Recommendation } from './result.ts';
-import { pruneHopeless } from './search.ts';
-import { daysUntilFull } from './space.ts';
-import type { Trials } from './trials.ts';
-import { changesTo, copyOf } from './values.ts';
 
 /** A search under one set of conditions tries at most this many candidates. */
 export const MOST_MARGIN_RUNS = 16;
