@@ -49,7 +49,8 @@ export function calibrate(data: CalibrationData): Calibration {
   const client = clientCost(data);
   const agents = agentFactor(data);
   const derived = [...[server, client, processor, disk].flatMap((each) => each.derived), agents];
-  const readCosts = disk.diskRead === null ? {} : { disk_read: us(disk.diskRead) };
+  // If the CPU time of a read is unknown, it is part of the device's measured time.
+  const readCosts = { disk_read: us(disk.diskRead ?? 0) };
   return {
     profile: {
       loopback: 0,

@@ -35,6 +35,8 @@ export type DiskRequest = 'read' | 'write' | 'fsync';
 export interface DiskLimit {
   readonly name: string;
   readonly counts: 'operations' | 'bytes';
+  /** Whether reads are exempt. */
+  readonly isForWrites?: boolean;
   readonly perSecond: number;
   /** The bucket size: burst credits, if the disk kind has them. */
   readonly capacity: number;
@@ -102,6 +104,7 @@ interface Degraded {
 
 class Ceiling extends TokenBucket {
   readonly counts: 'operations' | 'bytes';
+  readonly isForWrites: boolean;
   /** The time at which this limit stops applying. */
   readonly until: Nanoseconds;
   taken = 0;
@@ -109,6 +112,7 @@ class Ceiling extends TokenBucket {
   constructor(limit: DiskLimit, at: Nanoseconds, share: number, until: Nanoseconds = NEVER) {
     super(limit.perSecond, limit.capacity, at, share);
     this.counts = limit.counts;
+    this.isForWrites = limit.isForWrites ?? false;
     this.until = until;
   }
 }
@@ -179,7 +183,7 @@ export class Disk {
   submit(request: DiskRequest, bytes: number): Nanoseconds {
     const now = this.sim.now;
     this.count(request, bytes);
-    const admitted = this.admit(bytes, now);
+    const admitted = this.admit(request === 'read', bytes, now);
     const { streamBytesPerSecond: reading, writeStreamBytesPerSecond: writing } = this.spec;
     const rate = request === 'read' ? reading : (writing ?? reading);
     const streamed = bytes > PAGE_BYTES ? (bytes - PAGE_BYTES) * (SECOND / rate) : 0;
@@ -383,16 +387,17 @@ export class Disk {
   }
 
   /** Returns the time at which all limits admit the request, and takes its tokens then. */
-  private admit(bytes: number, now: Nanoseconds): Nanoseconds {
+  private admit(isRead: boolean, bytes: number, now: Nanoseconds): Nanoseconds {
     const { mergeBytes } = this.spec;
     const operations = bytes > mergeBytes ? Math.ceil(bytes / mergeBytes) : 1;
     let at = now;
     for (const ceiling of this.ceilingsNow) {
+      if (isRead && ceiling.isForWrites) continue;
       const allowed = ceiling.earliest(ceiling.counts === 'bytes' ? bytes : operations, at);
       at = Math.max(at, Math.min(allowed, ceiling.until));
     }
     for (const ceiling of this.ceilingsNow) {
-      if (at >= ceiling.until) continue;
+      if (at >= ceiling.until || (isRead && ceiling.isForWrites)) continue;
       const tokens = ceiling.counts === 'bytes' ? bytes : operations;
       ceiling.take(tokens, at);
       ceiling.taken += tokens;

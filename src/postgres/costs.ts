@@ -12,6 +12,7 @@
  * large tables. The host's cores then add cold caches and apply their speed (`hardware/cores/`).
  */
 import { MICROSECOND, MILLISECOND, type Nanoseconds } from '../kernel/index.ts';
+import { DEFAULT_IO_COSTS, type IoCosts } from './io-costs.ts';
 import { type LoadCosts, NO_LOAD } from './load-costs.ts';
 import type { MeasuredVerb, Verb } from './protocol/statement.ts';
 
@@ -24,7 +25,7 @@ export interface StatementCost {
 }
 
 /** A host's CPU costs in nanoseconds. Per-byte costs may be fractional. */
-export interface CostProfile {
+export interface CostProfile extends IoCosts {
   /** The terms for remote clients, TLS and large tables; `NO_LOAD` if absent. */
   readonly load?: LoadCosts;
   /** Multipliers for the reference host's per-row and planning costs; see `FURTHER_ROWS`. */
@@ -83,8 +84,6 @@ export interface CostProfile {
   readonly pageHit: Nanoseconds;
   /** Reading a page from the OS cache: system call, copy and eviction of the victim buffer. */
   readonly pageRead: Nanoseconds;
-  /** Extra cost of a read that reaches the disk: block layer, interrupt, sleep. */
-  readonly diskRead: Nanoseconds;
   /** Writing a page to the OS cache in the checkpointer or bgwriter. */
   readonly pageWrite: Nanoseconds;
 }
@@ -145,7 +144,7 @@ export const DEFAULT_COSTS: CostProfile = {
   pageFault: 0, // virtual machines took 4 to 11 us; zero unless calibrated
   pageHit: 100,
   pageRead: 1.5 * MICROSECOND, // pread of 8 kB from the cache: 1.47 us in the mean
-  diskRead: 0, // included in the device's time unless calibrated
+  ...DEFAULT_IO_COSTS,
   // CHECKPOINT of 40,817 pages took the checkpointer 62.7 ms twice; 113 with a cold OS cache.
   pageWrite: 1.5 * MICROSECOND,
 };

@@ -435,7 +435,7 @@ function storageOf(server: Server, options: ServerOptions): Storage {
   const { sim } = server.context;
   const { shared_buffers: bytes, max_connections: connections } = server.settings;
   const { database = new Database([]), start = WARM } = options;
-  const memory = { sharedBuffersBytes: bytes, connections };
+  const memory = { sharedBuffersBytes: bytes, connections, diskWrite: server.costs.diskWrite };
   const cache = options.pageCache ?? new PageCache(sim, server.host, memory);
   return new Storage(sim, server, database, cache, bytes, start);
 }

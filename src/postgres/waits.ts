@@ -139,6 +139,8 @@ export class WaitState {
   /** The time that it has spent in any state but CPU. */
   waited: Nanoseconds = 0;
   cpu = new StatementCpu();
+  /** The part of the CPU time owed that is for I/O requests. A workload's costs do not scale it. */
+  ioCpu: Nanoseconds = 0;
   /** The value of `buffers.reads` at the last call of `charged`. */
   private readsCharged = 0;
   private readonly clock: { readonly now: Nanoseconds };
@@ -175,7 +177,9 @@ export class WaitState {
   charged(time: Nanoseconds): Nanoseconds {
     const reads = this.buffers.reads - this.readsCharged;
     this.readsCharged = this.buffers.reads;
-    return this.cpu.scaled(time, reads);
+    const io = Math.min(time, this.ioCpu);
+    this.ioCpu = 0;
+    return io + this.cpu.scaled(time - io, reads);
   }
 
   settle(from: Nanoseconds = this.since): void {

@@ -236,7 +236,7 @@ describe('local drives', () => {
     const i4i = findInstance('i4i.xlarge')!;
     const made = diskSpec(nvme, { iops: 50_000 }, i4i);
     expect(made.sizeBytes).toBe(937e9);
-    expect(made.limits.map((each) => each.perSecond)).toEqual([50_000, 707e6]);
+    expect(made.limits.map((each) => each.perSecond)).toEqual([50_000, 707e6, 564e6]);
     expect(diskSpec(nvme, {}, i4i).limits[0]!.perSecond).toBe(100_000);
     expect(diskSpec(nvme, {}, findInstance('r6g.large')!)).toEqual(diskSpec(nvme));
   });

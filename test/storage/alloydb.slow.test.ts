@@ -65,7 +65,8 @@ describe('the regional log', () => {
 
 describe('page reads', () => {
   const SMALL = ['postgresql.shared_buffers=8MB', 'workload.clients.app.rate=100/s'];
-  const READS = [...SMALL, 'workload.clients.app.run=read'];
+  const NO_CPU = 'hardware.db.profile.costs={disk_read: 0us, remote_read: 0us}';
+  const READS = [...SMALL, NO_CPU, 'workload.clients.app.run=read'];
   const NO_CACHE = 'servers.pg1.storage.ultra_fast_cache=0';
 
   it('come from the ultra-fast cache, the own zone or the next zone', () => {

@@ -216,7 +216,7 @@ test.each(SEPARATED)('%s warns about peak throughput only if clients never pause
       servers: { pg1: { storage: { kind } } },
       workload: { clients: { app: clients } },
     });
-    return JSON.stringify(loadScenario(text).warnings).includes('upper bound');
+    return JSON.stringify(loadScenario(text).warnings).includes('peak throughput');
   };
   expect([warns({ count: 4 }), warns({ rate: '10/s' })]).toEqual([true, false]);
 });

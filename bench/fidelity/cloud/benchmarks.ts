@@ -20,8 +20,8 @@ export interface Benchmark {
   readonly steady?: boolean;
   /** A scenario's `disk`; absent for the instance's default. */
   readonly disk?: Readonly<Record<string, unknown>>;
-  /** The IOPS that a disk without burst credits is held to. */
-  readonly baselineIops?: number;
+  /** Whether the disk's burst credits were spent. */
+  readonly isDrained?: boolean;
   /** A GitHub repository, and the place in it. */
   readonly source: string;
 }
@@ -136,7 +136,7 @@ export const GP2: Benchmark = {
 export const DRAINED_GP2: Benchmark = {
   ...GP2,
   title: 'tpcb-like, few clients, RDS on gp2 without burst credits',
-  baselineIops: 300,
+  isDrained: true,
 };
 export const SMALL_AURORA: Benchmark = {
   ...FEW_CLIENTS,

@@ -10,7 +10,7 @@ const WARMUP_LATENCIES = 10;
 /** A run with write-back must span several of its cycles. */
 const STEADY_SECONDS = 5;
 /** The bounds on the transactions that such a run measures, at the published throughput. */
-const STEADY_TRANSACTIONS = { least: 4_000, most: 30_000 };
+const STEADY_TRANSACTIONS = { least: 4_000, most: 15_000 };
 /** Separated storage has its nodes in three zones. */
 const ZONES = { a: 'us-east-2', b: 'us-east-2', c: 'us-east-2' };
 /** The assumed server time per statement of a lone client; the rest of its latency is network. */
@@ -28,7 +28,7 @@ export function scenarioOf(point: CloudPoint): Record<string, unknown> {
   const { least, most } = STEADY_TRANSACTIONS;
   const steady = Math.min(Math.max(STEADY_SECONDS, least / tps), most / tps);
   const seconds = benchmark.steady ? steady : shortest;
-  const { storage, baselineIops: iops } = benchmark;
+  const { storage } = benchmark;
   const zone = storage && { zone: 'a' };
   const us = (value: number) => `${Math.round(value)}us`;
   const rtt = oneClientTps && us(1e6 / oneClientTps / trips - LONE_STATEMENT_US);
@@ -44,7 +44,10 @@ export function scenarioOf(point: CloudPoint): Record<string, unknown> {
     hardware: { db: { ...size, disk: benchmark.disk } },
     hosts: { db: { hardware: 'db', ...zone } },
     simulation: { buffer_sample: '128MB' },
-    start: benchmark.steady ? { steady: true } : { full_page_images: 'logged' },
+    start: {
+      ...(benchmark.steady ? { steady: true } : { full_page_images: 'logged' }),
+      ...(benchmark.isDrained && { burst_credits: 'empty' }),
+    },
     postgresql: {
       version: benchmark.version ?? 18,
       ...benchmark.settings,
@@ -53,7 +56,6 @@ export function scenarioOf(point: CloudPoint): Record<string, unknown> {
       ...(sharedBuffers !== null && { shared_buffers: sharedBuffers }),
     },
     servers: { pg1: { host: 'db', ...(storage && { storage: { kind: storage } }) } },
-    ...(iops && { faults: [{ at: '0s', slow_disk: { target: 'pg1', iops } }] }),
     workload: {
       pgbench: { scale: point.scale },
       transactions: { txn: { builtin: benchmark.builtin } },

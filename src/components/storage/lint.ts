@@ -33,9 +33,8 @@ function warningsOf(volume: Volume, title: string, scenario: Scenario): Finding[
     ...(measuresPeak
       ? [
           at(
-            `peak throughput on ${title} storage is an upper bound: in published benchmarks, ` +
-              'Aurora and Neon reach a third to a half of the simulated throughput, relative ' +
-              'to local NVMe (docs/storage.md)',
+            `peak throughput on ${title} storage is uncertain: its CPU costs are fitted to a ` +
+              'few published write benchmarks of Aurora and Neon (docs/storage.md)',
           ),
         ]
       : []),

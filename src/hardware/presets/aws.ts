@@ -161,24 +161,41 @@ const i3: readonly Shape[] = [
   ['16xlarge', 64, 25, 25, 14_000, 14_000, 65_000, 65_000],
 ];
 
-/** GB and random read IOPS of the local drives, per vCPU. */
-type Drives = readonly [gigabytes: number, iops: number];
+/**
+ * The local drives, per vCPU: GB, AWS's random read IOPS, and MB/s of reads and of writes. AWS
+ * publishes no throughput; it was measured by ScyllaDB (github.com/scylladb/scylla-machine-image,
+ * common/aws_io_params.yaml at 02f82bad29).
+ */
+type Drives = readonly [gigabytes: number, iops: number, read: number, write: number];
 
-const DRIVES_5: Drives = [37.5, 14_583];
-const DRIVES_GRAVITON2: Drives = [59.375, 13_437.5];
-const DRIVES_6: Drives = [59.375, 16_770.8];
-const DRIVES_C5: Drives = [25, 10_000];
-const DRIVES_I3: Drives = [237.5, 51_562.5];
-const DRIVES_I7: Drives = [234.375, 37_500];
+const DRIVES_5: Drives = [37.5, 14_583, 77.7, 33.4];
+const DRIVES_GRAVITON2: Drives = [59.375, 13_437.5, 79, 33.3];
+/** The throughput is an estimate: Graviton2's, scaled by AWS's IOPS for reads and for writes. */
+const DRIVES_6: Drives = [59.375, 16_770.8, 98.6, 49.6];
+const DRIVES_C5: Drives = [25, 10_000, 53.2, 21.3];
+const DRIVES_I3: Drives = [237.5, 51_562.5, 252, 101];
+const DRIVES_I7: Drives = [234.375, 37_500, 300, 211];
 /** An estimate: half of the 6th generation's drives. */
-const DRIVES_X2IEDN: Drives = [29.6875, 8385.4];
+const DRIVES_X2IEDN: Drives = [29.6875, 8385.4, 49.3, 24.8];
 
-/** Adds local drives. Their throughput is not published; it is estimated as 4 KiB per IOPS. */
-function withDrives([gigabytes, iopsPerVcpu]: Drives, instances: Instance[]): Instance[] {
+function withDrives([gigabytes, iops, read, write]: Drives, instances: Instance[]): Instance[] {
   return instances.map((instance) => {
-    const iops = Math.round(instance.vcpus * iopsPerVcpu);
-    const bytes = Math.floor(instance.vcpus * gigabytes) * 1e9;
-    return { ...instance, local: { bytes, iops, throughputBytesPerSecond: iops * 4096 } };
+    const { vcpus } = instance;
+    const local = {
+      bytes: Math.floor(vcpus * gigabytes) * 1e9,
+      iops: Math.round(vcpus * iops),
+      throughputBytesPerSecond: Math.round(vcpus * read) * 1e6,
+      writeBytesPerSecond: Math.round(vcpus * write) * 1e6,
+    };
+    return { ...instance, local };
+  });
+}
+
+/** Limits the writes to local drives to `perVcpu` MB/s, from the same source as `Drives`. */
+function withWriteLimit(perVcpu: number, instances: Instance[]): Instance[] {
+  return instances.map((instance) => {
+    const writeBytesPerSecond = Math.round(instance.vcpus * perVcpu) * 1e6;
+    return { ...instance, local: { ...instance.local!, writeBytesPerSecond } };
   });
 }
 
@@ -340,8 +357,8 @@ export const aws: readonly Instance[] = [
   ...withDrives(DRIVES_6, family('r8gd', cores, graviton3, 8, 0.07348, 192)),
   ...withCredits(0.04, series(named('t4g'), graviton, burstable(0.0084))),
   ...withCredits(0.05, series(named('t3'), intel, burstable(0.0104))),
-  ...series(named('i4i'), { ...intel, defaultDisk: 'nvme' }, i4i),
-  ...series(named('i3en'), { ...intel, defaultDisk: 'nvme' }, i3en),
+  ...withWriteLimit(141, series(named('i4i'), { ...intel, defaultDisk: 'nvme' }, i4i)),
+  ...withWriteLimit(83.4, series(named('i3en'), { ...intel, defaultDisk: 'nvme' }, i3en)),
   ...withDrives(DRIVES_X2IEDN, series(named('x2iedn'), intel, x2iedn)),
   ...family('m9g', cores, graviton5, 4, 0.04892, 192),
   ...withDrives(DRIVES_6, family('m8id', threads, x86Generation8, 4, 0.06526, 96)),

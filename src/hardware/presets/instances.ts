@@ -18,6 +18,8 @@ export interface LocalDrives {
   /** Random 4 KiB reads per second over all drives. Writes reach half to three quarters of it. */
   readonly iops: number;
   readonly throughputBytesPerSecond: number;
+  /** The lower throughput of writes; absent if it is unknown. */
+  readonly writeBytesPerSecond?: number;
 }
 
 /** How a burstable instance in unlimited mode pays for CPU time above its baseline. */

@@ -31,8 +31,14 @@ export function diskSpec(
   own: DiskOptions = {},
   instance: Chassis | null = null,
 ): DiskSpec {
-  const options = kind.name === 'nvme' && instance?.local ? striped(instance.local, own) : own;
+  const local = kind.name === 'nvme' ? instance?.local : null;
+  const options = local ? striped(local, own) : own;
   const volume = volumeLimits(kind, options);
+  const writes = own.throughputBytesPerSecond === undefined && local?.writeBytesPerSecond;
+  if (writes) {
+    const capacity = writes * kind.allowanceSeconds;
+    volume.push({ ...limit('write throughput', 'bytes', writes, capacity), isForWrites: true });
+  }
   const link = kind.attached === 'network' ? instance?.volumes : undefined;
   return {
     kind: kind.name,

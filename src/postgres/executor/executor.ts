@@ -17,6 +17,7 @@ import { copyRows, SLICE } from '../commands/copy.ts';
 import { StatementContention } from '../contention/statement-contention.ts';
 import type { InsertTarget } from '../heap/insert-page.ts';
 import type { Table, TableChange, TablePage, TableRead } from '../heap/relation.ts';
+import { SEPARATELY_SENT_RECORDS } from '../io-costs.ts';
 import { HeldLocks } from '../locking/held-locks.ts';
 import type { LockManager, LockRequest } from '../locking/lock-manager.ts';
 import type { RowLockMode } from '../locking/lock-modes.ts';
@@ -91,6 +92,8 @@ export class Executor implements RowChanger {
   isLeftOut = false;
   /** Accrued CPU time for page copies, full-page images and page faults. */
   private owed = 0;
+  /** The statement's WAL records that have been charged for sending to separated storage. */
+  private sentRecords = 0;
   readonly planned: PlannedStatements;
   readonly heldLocks: HeldLocks;
   readonly contention: StatementContention;
@@ -128,6 +131,7 @@ export class Executor implements RowChanger {
   begin(statement: Statement): boolean {
     const { relation, details } = statement;
     this.obstacle = 'relations';
+    this.sentRecords = 0;
     if (details !== null && details.routines !== null) return false;
     if (relation === null) return !details?.advisory;
     this.owed = 0;
@@ -445,6 +449,11 @@ export class Executor implements RowChanger {
     if (records.length > 0) {
       this.changes.log(this.table!, records);
       this.contention.changePages(records);
+      if (wal.remote !== null) {
+        const sent = Math.min(records.length, SEPARATELY_SENT_RECORDS - this.sentRecords);
+        this.sentRecords += sent;
+        this.owed += sent * costs.remoteRecord;
+      }
     }
     if (this.setsHints) setHints(storage, this.table!, reads[reads.length - 1]!);
     this.wait.walBytes += wal.bytes - bytes;

@@ -21,8 +21,8 @@ export interface StorageOwner {
   readonly settings: PostgresSettings;
   readonly inRecovery: boolean;
   readonly replayPosition: () => Lsn;
-  /** CPU time to copy a page from the page cache, to read it from disk, and to write it. */
-  readonly costs: Pick<CostProfile, 'pageRead' | 'diskRead' | 'pageWrite'>;
+  /** CPU time to copy a page from the page cache, to read it from storage, and to write it. */
+  readonly costs: Pick<CostProfile, 'pageRead' | 'diskRead' | 'remoteRead' | 'pageWrite'>;
 }
 
 /** The state of the caches at the start of a run. */

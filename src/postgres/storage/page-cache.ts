@@ -25,6 +25,7 @@ import {
   pageCacheBytes,
 } from '../buffers/operating-system-cache.ts';
 import { fileOf, type Page, pageOf } from '../buffers/page.ts';
+import { requestCost } from '../io-costs.ts';
 
 /** Temporary files for sorts and hashes are numbered above all relation files. */
 const FIRST_TEMPORARY = 1 << 20;
@@ -44,6 +45,8 @@ export interface PageCacheOptions {
   readonly connections?: number;
   /** One page in `oneOf` is simulated on this host; 1 means all. */
   readonly oneOf?: number;
+  /** The CPU time of writing one page back. */
+  readonly diskWrite: Nanoseconds;
 }
 
 export class PageCache {
@@ -57,6 +60,7 @@ export class PageCache {
   private readonly sim: Simulation;
   private readonly host: Host;
   private readonly store: DiskPages;
+  private readonly diskWrite: Nanoseconds;
   private temporaryFiles = 0;
   /** The host's memory in use when the cache was last resized. */
   private memoryUsed = -1;
@@ -77,6 +81,7 @@ export class PageCache {
     this.host = host;
     this.store = new DiskPages(host.disk);
     this.oneOf = oneOf;
+    this.diskWrite = options.diskWrite;
     this.capacity = capacity();
     this.wanted = new Signal(sim);
     this.room = new Signal(sim);
@@ -181,6 +186,7 @@ export class PageCache {
   }
 
   private submit({ file, pages }: Request): Nanoseconds {
+    if (this.diskWrite > 0) this.host.cpu.occupyAny(requestCost(this.diskWrite, pages));
     const done = this.store.write(pageOf(file, 0), pages);
     if (done > (this.underWay.get(file) ?? 0)) this.underWay.set(file, done);
     return done;

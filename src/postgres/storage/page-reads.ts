@@ -6,12 +6,14 @@
 
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Nanoseconds, Simulation } from '../../kernel/index.ts';
-import type { StorageBackend } from '../../storage/backend.ts';
 import { type PageStore, UNAVAILABLE } from '../../storage/page-store.ts';
 import { OperatingSystemCache } from '../buffers/operating-system-cache.ts';
 import type { Page } from '../buffers/page.ts';
 import type { ReadAhead } from '../buffers/read-ahead.ts';
+import { requestCost } from '../io-costs.ts';
 import type { Lsn } from '../lsn.ts';
+import { CPU, DATA_FILE_READ, type WaitState } from '../waits.ts';
+import type { StorageOwner } from './owner.ts';
 import type { PageCache } from './page-cache.ts';
 
 /** Prefetched pages that were never used are discarded beyond this number. */
@@ -26,6 +28,7 @@ export class PageReads {
   /** Called with the duration of each request to the store, including any wait to retry it. */
   onRead: ((latency: Nanoseconds) => void) | null = null;
   readonly sim: Simulation;
+  private readonly owner: StorageOwner;
   private readonly store: PageStore;
   private readonly isSeparated: boolean;
   private readonly cache: PageCache;
@@ -35,8 +38,10 @@ export class PageReads {
   /** Whether the last `lookUp` found its page among the prefetched ones. */
   private wasPrefetched = false;
 
-  constructor(sim: Simulation, { pages, traits }: StorageBackend, cache: PageCache, first: Page) {
+  constructor(sim: Simulation, owner: StorageOwner, cache: PageCache, first: Page) {
+    const { pages, traits } = owner.backend;
     this.sim = sim;
+    this.owner = owner;
     this.store = pages;
     this.isSeparated = traits.isSeparated;
     this.cache = cache;
@@ -66,8 +71,54 @@ export class PageReads {
     return this.store.readCached?.(page - this.firstPage, count) ?? 0;
   }
 
-  /** Starts a read. Returns its completion time, or UNAVAILABLE, after which `retry` is needed. */
-  start(page: Page, count: number, since: Nanoseconds = this.sim.now): Nanoseconds {
+  /**
+   * Reads a page and waits for it: from the store with `count` - 1 following pages, or from a cache
+   * if `count` is 0. Returns the CPU time of the request, which the caller must spend.
+   */
+  *read(page: Page, count: number, wait: WaitState) {
+    const { host, costs } = this.owner;
+    let readyAt = count === 0 ? this.startCached(page, 1) : 0;
+    if (count === 0 && readyAt <= this.sim.now) return 0;
+    wait.now(DATA_FILE_READ);
+    host.cpu.callDevice();
+    if (count > 0) readyAt = this.request(page, count);
+    if (readyAt === UNAVAILABLE) readyAt = yield* this.retried(page, count);
+    if (count > 1) this.chargeHost(count); // the kernel reads ahead while the disk works
+    yield this.sim.holdUntil(readyAt);
+    wait.now(CPU);
+    const owed = count === 0 ? costs.diskRead : count === 1 ? this.singleCost : 0;
+    wait.ioCpu += owed;
+    return owed;
+  }
+
+  /**
+   * Starts a read whose CPU time overlaps with the storage's work. Returns its completion time, or
+   * UNAVAILABLE, after which `retry` is needed.
+   */
+  start(page: Page, count: number): Nanoseconds {
+    const readyAt = this.request(page, count);
+    if (readyAt !== UNAVAILABLE) this.chargeHost(count);
+    return readyAt;
+  }
+
+  /** Waits until the store accepts a read that it could not serve. Returns its completion time. */
+  *retry(page: Page, count: number): Generator<undefined, Nanoseconds, undefined> {
+    const readyAt = yield* this.retried(page, count);
+    this.chargeHost(count);
+    return readyAt;
+  }
+
+  private get singleCost(): Nanoseconds {
+    const { costs } = this.owner;
+    return this.isSeparated ? costs.remoteRead : costs.diskRead;
+  }
+
+  private chargeHost(count: number): void {
+    const cost = requestCost(this.singleCost, count);
+    if (cost > 0) this.owner.host.cpu.occupyAny(cost);
+  }
+
+  private request(page: Page, count: number, since: Nanoseconds = this.sim.now): Nanoseconds {
     const readyAt = this.store.read(page - this.firstPage, count);
     if (readyAt === UNAVAILABLE) return readyAt;
     this.requests++;
@@ -76,12 +127,11 @@ export class PageReads {
     return readyAt;
   }
 
-  /** Waits until the store accepts a read that it could not serve. Returns its completion time. */
-  *retry(page: Page, count: number): Generator<undefined, Nanoseconds, undefined> {
+  private *retried(page: Page, count: number): Generator<undefined, Nanoseconds, undefined> {
     const since = this.sim.now;
     for (;;) {
       yield this.store.waitToRetry();
-      const readyAt = this.start(page, count, since);
+      const readyAt = this.request(page, count, since);
       if (readyAt !== UNAVAILABLE) return readyAt;
     }
   }

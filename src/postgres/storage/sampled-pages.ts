@@ -11,12 +11,11 @@
  */
 
 import type { Nanoseconds, Random } from '../../kernel/index.ts';
-import { UNAVAILABLE } from '../../storage/page-store.ts';
 import { type BufferPool, MISS } from '../buffers/buffer-pool.ts';
 import { blockOf, NO_PAGE, type Page } from '../buffers/page.ts';
 import type { BufferRing } from '../buffers/rings.ts';
 import { type Estimate, NOT_SAMPLED, PageSample } from '../buffers/sampling.ts';
-import { CPU, DATA_FILE_READ, DATA_FILE_WRITE, type WaitState } from '../waits.ts';
+import { CPU, DATA_FILE_WRITE, type WaitState } from '../waits.ts';
 import type { StorageOwner, StorageStart } from './owner.ts';
 import type { PageCache } from './page-cache.ts';
 import type { PageReads } from './page-reads.ts';
@@ -130,14 +129,7 @@ export class SampledPages {
     wait.buffers.reads++;
     const copies = costs.pageRead + (yield* this.evict(wait));
     const count = isInOrder && !backend.traits.isSeparated ? STRETCH : 1;
-    let readyAt = level === ON_DISK ? reads.start(page, count) : reads.startCached(page, 1);
-    if (level === ON_DISK || readyAt > 0) {
-      wait.now(DATA_FILE_READ);
-      if (readyAt === UNAVAILABLE) readyAt = yield* reads.retry(page, count);
-      yield reads.sim.holdUntil(readyAt);
-      wait.now(CPU);
-    }
-    return copies;
+    return copies + (yield* reads.read(page, level === ON_DISK ? count : 0, wait));
   }
 
   /**

@@ -12,7 +12,6 @@
 
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { type Nanoseconds, Signal, type Simulation } from '../../kernel/index.ts';
-import { UNAVAILABLE } from '../../storage/page-store.ts';
 import { BufferPool, MISS, NO_UNPINNED_BUFFERS, VICTIM_TAKEN } from '../buffers/buffer-pool.ts';
 import { UnflushedCommits } from '../buffers/hint-bits.ts';
 import { fileOf, NO_PAGE, type Page, pageOf } from '../buffers/page.ts';
@@ -21,7 +20,7 @@ import type { BufferRing } from '../buffers/rings.ts';
 import type { Table, TablePage } from '../heap/relation.ts';
 import type { Lsn } from '../lsn.ts';
 import type { PageCensus } from '../steady/page-census.ts';
-import { BUFFER_IO, CPU, DATA_FILE_READ, DATA_FILE_WRITE, type WaitState } from '../waits.ts';
+import { BUFFER_IO, CPU, DATA_FILE_WRITE, type WaitState } from '../waits.ts';
 import { MAP_RELATIONS } from '../wal/contents.ts';
 import type { PageLsns } from '../wal/full-page-images.ts';
 import type { Fork, RegisteredBlock, WalRecord } from '../wal/wal-record.ts';
@@ -95,7 +94,7 @@ export class Storage {
     this.tables = database.tables;
     this.cache = cache;
     this.isSeparated = owner.backend.traits.isSeparated;
-    this.reads = new PageReads(sim, owner.backend, cache, this.firstPage);
+    this.reads = new PageReads(sim, owner, cache, this.firstPage);
     this.files = new TableFiles(owner.backend.pages, this.tables);
     this.buffers = Math.floor(sharedBuffersBytes / PAGE_BYTES);
     const { oneOf } = cache;
@@ -416,18 +415,8 @@ export class Storage {
 
   /** Copies a page from the page cache, reading it from disk first if needed. Returns CPU time. */
   private *fetch(page: Page, wait: WaitState, readAhead?: ReadAhead) {
-    const { host, costs } = this.owner;
-    const { reads, sim } = this;
-    const pages = reads.lookUp(page, readAhead);
+    const pages = this.reads.lookUp(page, readAhead);
     this.sampled?.sample.found(page, pages > 0 ? ON_DISK : IN_PAGE_CACHE);
-    let readyAt = pages === 0 ? reads.startCached(page, 1) : 0;
-    if (pages === 0 && readyAt <= sim.now) return costs.pageRead;
-    wait.now(DATA_FILE_READ);
-    host.cpu.callDevice();
-    if (pages > 0) readyAt = reads.start(page, pages);
-    if (readyAt === UNAVAILABLE) readyAt = yield* reads.retry(page, pages);
-    yield sim.holdUntil(readyAt);
-    wait.now(CPU);
-    return costs.pageRead + costs.diskRead;
+    return this.owner.costs.pageRead + (yield* this.reads.read(page, pages, wait));
   }
 }

@@ -120,6 +120,7 @@ function pageCaches(
     const options = {
       sharedBuffersBytes: here.reduce((total, { settings }) => total + settings.shared_buffers, 0),
       oneOf: Math.max(...here.map(({ settings }) => sampledOneOf(scenario, settings))),
+      diskWrite: scenario.hosts.get(server.host)!.machine.profile.costs.diskWrite,
     };
     caches.set(machine, new PageCache(sim, machine, options));
   }

@@ -204,6 +204,9 @@ function costsOf(given: CostsFile): CostProfile {
     pageRead: given.page_read ?? usual.pageRead,
     pageFault: given.page_fault ?? usual.pageFault,
     diskRead: given.disk_read ?? usual.diskRead,
+    diskWrite: given.disk_write ?? usual.diskWrite,
+    remoteRead: given.remote_read ?? usual.remoteRead,
+    remoteRecord: given.remote_record ?? usual.remoteRecord,
     pageWrite: given.page_write ?? usual.pageWrite,
   };
 }

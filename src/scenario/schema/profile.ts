@@ -151,6 +151,18 @@ const costs = section('costs', {
     duration,
     cost('the additional work when a read goes to the disk', COSTS.diskRead),
   ),
+  disk_write: optional(
+    duration,
+    cost("the kernel's work to write a dirty page back to the disk", COSTS.diskWrite),
+  ),
+  remote_read: optional(
+    duration,
+    cost('requesting a page from the storage of Aurora, Neon or AlloyDB', COSTS.remoteRead),
+  ),
+  remote_record: optional(
+    duration,
+    cost('sending a WAL record to the storage of Aurora, Neon or AlloyDB', COSTS.remoteRecord),
+  ),
   page_write: optional(
     duration,
     cost("writing a page to the operating system's cache", COSTS.pageWrite),

@@ -12,6 +12,7 @@ import { type Client, FSYNC, ONE_WAY, type ServerPlan, World } from '../../helpe
 
 const SELECT = costsOf(DEFAULT_COSTS).statement('select', true);
 const COPY = DEFAULT_COSTS.pageRead;
+const REQUEST = DEFAULT_COSTS.diskRead;
 /** A disk request of the test world takes as long as a flush. */
 const DISK_READ = FSYNC;
 /** Pages of a look-up: two levels of the key's index (100,000 rows), and the row's page. */
@@ -75,7 +76,7 @@ describe('reading a page', () => {
 
   test('a miss in both reads from disk page by page and fills both caches', () => {
     const { took, world } = selects([1, 1], start('cold', 'cold'));
-    expect(took).toEqual([SELECT + 2 * (DISK_READ + COPY), SELECT]);
+    expect(took).toEqual([SELECT + 2 * (DISK_READ + REQUEST + COPY), SELECT]);
     const { disk } = world.host('pg1');
     expect([disk.reads, disk.bytesRead]).toEqual([PATH + 2, (PATH + 2) * PAGE_BYTES]);
   });
@@ -86,9 +87,8 @@ describe('reading a page', () => {
     for (const name of ['a', 'b']) world.play(reader(world, world.client(name), [1], took));
     world.sim.run(2 * SECOND);
     const wait = SELECT + 2 * DISK_READ;
-    expect(took.map((each) => each - wait).every((rest) => rest >= 0 && rest < 5 * COPY)).toBe(
-      true,
-    );
+    const cpu = 5 * COPY + 2 * REQUEST;
+    expect(took.map((each) => each - wait).every((rest) => rest >= 0 && rest < cpu)).toBe(true);
     expect(world.host('pg1').disk.reads).toBe(PATH + 2);
     const { pool } = world.server('pg1').storage;
     expect(pool.hits + pool.reads).toBe(2 * 2 * PATH); // each access is one or the other
