@@ -117,7 +117,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     experiments: ['V10'],
-    text: 'Execution over many pages is off by up to half: the model has one cost for a cold page.',
+    text: 'Execution over many pages is inexact: the model has one cost for a cold page.',
     evidence: 'A page took 4.4 us with pauses between queries, and 1.6 to 1.9 us without.',
   },
   {
@@ -134,7 +134,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     experiments: ['V10'],
-    text: 'A large DELETE is too slow: full-page images of adjacent pages cost 10 us, not 18.',
+    text: 'A large DELETE is too slow: real full-page images of adjacent pages cost less.',
   },
   {
     experiments: ['V10'],
@@ -153,8 +153,8 @@ export const CAUSES: readonly Cause[] = [
   {
     experiments: ['V12'],
     text:
-      'Throughput is 4 to 6% too high even without a pooler, because a real 10 ms sleep takes ' +
-      '10.4 ms. With a connection per transaction it is up to 23% too high; that host was busy.',
+      'Throughput is too high even without a pooler, because a real 10 ms sleep takes 10.4 ms. ' +
+      'With a connection per transaction the gap is wider, because that host was busy.',
   },
   {
     experiments: ['V12'],

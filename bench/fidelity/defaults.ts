@@ -12,7 +12,7 @@ import { median } from './statistics.ts';
 type Values = Readonly<Record<string, unknown>>;
 
 /** The most runs of a point that samples rare events: lost commits and failovers. */
-const MOST_SEEDS = 20;
+export const MOST_SEEDS = 20;
 
 /** A scenario's `disk` with the median latencies of C1, which pg_test_fsync and fio would give. */
 export function plainDisk({ c1 }: CalibrationData): Values {

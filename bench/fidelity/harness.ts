@@ -1,4 +1,4 @@
-/** Runs the experiments of a directory of measurements and returns their rows. */
+/** Plans the experiments of a directory of measurements, and turns their runs into rows. */
 import { readdirSync } from 'node:fs';
 import { naturalCompare } from '../../src/scenario/natural-order.ts';
 import { ABLATIONS } from './ablations.ts';
@@ -7,8 +7,9 @@ import { readCalibrationData } from './calibration-data.ts';
 import { plainDisk, withDefaults } from './defaults.ts';
 import type { Experiment, Point } from './experiment.ts';
 import { EXPERIMENTS } from './experiments/index.ts';
+import type { Planned } from './jobs/job.ts';
 import { BadMeasurements, has } from './measurements.ts';
-import { predict } from './predict.ts';
+import { planPoint } from './predict.ts';
 import { type Row, withNoiseFloor } from './row.ts';
 
 export interface Options {
@@ -18,8 +19,6 @@ export interface Options {
   readonly ablations: boolean;
   /** Use default settings instead of the calibrated profile; there are no ablations then. */
   readonly defaults: boolean;
-  /** Called before each run, with the number of runs done and their total. */
-  readonly onProgress: (what: string, done: number, of: number) => void;
 }
 
 export interface AblationResult {
@@ -43,28 +42,27 @@ export interface Fidelity {
 }
 
 /** Throws `BadMeasurements` for a directory that cannot be used. */
-export function measureFidelity(options: Options): Fidelity {
-  const { folder } = options;
+export function planFidelity(options: Options): Planned<Fidelity> {
+  const { folder, defaults } = options;
   const data = readCalibrationData(folder);
   const calibration = calibrate(data);
   const disk = plainDisk(data);
-  const plans = chosen(options).map((experiment) => ({
-    experiment,
-    points: experiment
+  const plans = chosen(options).map((experiment) => {
+    const points = experiment
       .points(folder, calibration)
-      .map((point) => (options.defaults ? withDefaults(point, disk) : point)),
-  }));
-  const ablated = ({ experiment, points }: Plan) =>
-    options.ablations && !options.defaults
-      ? points.filter((_, i) => i % experiment.ablatedEvery === 0)
-      : [];
-  const of = plans.reduce((sum, plan) => {
-    return sum + plan.points.length + ablated(plan).length * ABLATIONS.length;
-  }, 0);
-  let done = 0;
-  const tick = (what: string) => options.onProgress(what, done++, of);
-  const results = plans.map((plan) => resultOf(plan, ablated(plan), tick));
-  return { calibration, results, without: options.only === null ? unknownTo(folder) : [] };
+      .map((point) => (defaults ? withDefaults(point, disk) : point));
+    const isAblated = options.ablations && !defaults;
+    const ablated = points.filter((_, i) => isAblated && i % experiment.ablatedEvery === 0);
+    const section = `${experiment.name}${defaults ? ' with defaults' : ''}`;
+    return planExperiment(experiment, section, points, ablated);
+  });
+  const without = options.only === null ? unknownTo(folder) : [];
+  return {
+    jobs: plans.flatMap(({ jobs }) => jobs),
+    finish(outcomeOf) {
+      return { calibration, results: plans.map((plan) => plan.finish(outcomeOf)), without };
+    },
+  };
 }
 
 function chosen({ folder, only }: Options): Experiment[] {
@@ -96,32 +94,36 @@ function unusable(file: string, why: string): BadMeasurements {
   return new BadMeasurements([{ file, line: 1, column: 1, what: 'the directory', why }]);
 }
 
-interface Plan {
-  readonly experiment: Experiment;
-  readonly points: readonly Point[];
-}
-
-function resultOf(
-  { experiment, points }: Plan,
+function planExperiment(
+  experiment: Experiment,
+  section: string,
+  points: readonly Point[],
   ablated: readonly Point[],
-  tick: (what: string) => void,
-): ExperimentResult {
-  const refused = new Map<string, string>();
-  const rows = points.flatMap((point) => {
-    tick(`${experiment.name}: ${point.name}`);
-    const outcome = predict(experiment.name, point);
-    if (outcome.refused !== null) refused.set(point.name, outcome.refused);
-    return outcome.rows;
-  });
+): Planned<ExperimentResult> {
+  const whole = points.map((point) => planPoint(experiment.name, section, point));
   // Ablations are many and coarse, so they use one seed.
-  const runnable = ablated.filter(({ name }) => !refused.has(name));
-  const ablations = ABLATIONS.flatMap(({ name, changes }): AblationResult[] => {
-    const changed = runnable.flatMap((point) => {
+  const changed = ABLATIONS.map(({ name, changes }) => ({
+    name,
+    plans: ablated.flatMap((point) => {
       const set = changes(point.scenario);
-      tick(`${experiment.name} with ${name}: ${point.name}`);
-      return set === null ? [] : predict(experiment.name, { ...point, seeds: 1 }, set).rows;
-    });
-    return changed.length === 0 ? [] : [{ name, rows: changed }];
-  });
-  return { experiment, rows: withNoiseFloor(rows), refused, ablations };
+      return set === null ? [] : [planPoint(experiment.name, section, { ...point, seeds: 1 }, set)];
+    }),
+  }));
+  return {
+    jobs: [...whole, ...changed.flatMap(({ plans }) => plans)].flatMap(({ jobs }) => jobs),
+    finish(outcomeOf) {
+      const refused = new Map<string, string>();
+      const rows = whole.flatMap((plan, i) => {
+        const prediction = plan.finish(outcomeOf);
+        if (prediction.refused !== null) refused.set(points[i]!.name, prediction.refused);
+        return prediction.rows;
+      });
+      const ablations = changed.flatMap(({ name, plans }): AblationResult[] => {
+        const all = plans.flatMap((plan) => plan.finish(outcomeOf).rows);
+        const runnable = all.filter(({ point }) => !refused.has(point));
+        return runnable.length === 0 ? [] : [{ name, rows: runnable }];
+      });
+      return { experiment, rows: withNoiseFloor(rows), refused, ablations };
+    },
+  };
 }

@@ -1,31 +1,37 @@
 /**
  * `npm run fidelity`: simulates each measured experiment, with the calibrated profile and with
  * default settings, replays published cloud results, and writes the summary to
- * reports/fidelity.md. `--cloud` runs only the cloud results and rewrites only their section;
- * `--storage` and `--citus` do the same for the storage architectures and for Citus, and `--twin`
- * for the imported applications, which need real servers (see twin/README.md).
+ * reports/fidelity.md. It then measures the held-out imported application on a real server (see
+ * twin/README.md), unless `--no-twin` is given. `--cloud` runs only the cloud results and rewrites
+ * only their section; `--storage`, `--citus` and `--twin` do the same for the storage
+ * architectures, for Citus and for all imported applications.
  *
  * `--only V1,V5`, `--data DIR` (measurements laid out as in bench/fidelity/data) and `--defaults`
  * (default settings instead of the profile) print the detailed report instead. `--json FILE` also
- * writes the rows: the calibrated ones, unless `--defaults` is given. The exit status is 0 whether
- * or not targets are met, and 2 for bad input.
+ * writes the rows: the calibrated ones, unless `--defaults` is given. Simulations run on all cores,
+ * or on `--jobs N`. The exit status is 0 whether or not targets are met, 1 if a simulation threw,
+ * and 2 for bad input.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import { PostgresMissing } from '../../test/helpers/real-postgres.ts';
-import { CITUS_HEADING, citusSection } from './citus/section.ts';
-import { recordCloud } from './cloud/record.ts';
+import { CITUS_HEADING, planCitus } from './citus/section.ts';
+import { planCloud } from './cloud/plan.ts';
+import { writeErrorRanges } from './cloud/record.ts';
 import { CLOUD_HEADING } from './cloud/section.ts';
-import { type Fidelity, measureFidelity } from './harness.ts';
+import { type Fidelity, planFidelity } from './harness.ts';
+import type { Planned } from './jobs/job.ts';
+import { runJobs } from './jobs/run.ts';
 import { BadMeasurements } from './measurements.ts';
 import { reportOf } from './report.ts';
 import { STORAGE_EXPERIMENTS } from './storage/catalog.ts';
-import { STORAGE_HEADING, storageSection } from './storage/section.ts';
-import { summaryOf } from './summary.ts';
-import { TWIN_USAGE, twinOptions } from './twin/options.ts';
+import { planStorage, STORAGE_HEADING } from './storage/section.ts';
+import { summaryOf, WITH_DEFAULTS } from './summary.ts';
+import { heldOutOptions, TWIN_USAGE, type TwinOptions, twinOptions } from './twin/options.ts';
 import { recordedTwin, recordTwin } from './twin/record.ts';
 import { withTwin } from './twin/section.ts';
 
@@ -34,6 +40,7 @@ const DATA = resolve(ROOT, 'bench/fidelity/data');
 const REPORT = resolve(ROOT, 'reports/fidelity.md');
 const USAGE =
   'npm run fidelity -- [--data DIR] [--only V1,V5] [--defaults] [--json FILE] [--no-ablations]\n' +
+  '                    [--no-twin] [--jobs N]\n' +
   'npm run fidelity -- --cloud\n' +
   'npm run fidelity -- --citus\n' +
   'npm run fidelity -- --storage [--only P1.1,P1.3]\n' +
@@ -48,11 +55,15 @@ interface Arguments {
   readonly cloud: boolean;
   readonly citus: boolean;
   readonly storage: boolean;
+  readonly twin: boolean;
+  readonly threads: number;
 }
 
 function argumentsOf(given: readonly string[]): Arguments | string {
   try {
-    const { values } = parseArgs({
+    const {
+      values: { jobs, ...values },
+    } = parseArgs({
       args: [...given],
       options: {
         data: { type: 'string' },
@@ -63,13 +74,18 @@ function argumentsOf(given: readonly string[]): Arguments | string {
         citus: { type: 'boolean' },
         storage: { type: 'boolean' },
         'no-ablations': { type: 'boolean' },
+        'no-twin': { type: 'boolean' },
+        jobs: { type: 'string' },
       },
     });
-    if (values.cloud && Object.keys(values).length > 1) return '--cloud takes no other option';
-    if (values.citus && Object.keys(values).length > 1) return '--citus takes no other option';
+    const threads = Number(jobs ?? availableParallelism());
+    if (!Number.isInteger(threads) || threads < 1) return '--jobs takes a whole number from 1';
+    if (values.cloud && Object.keys(values).length > 1) return '--cloud takes only --jobs';
+    if (values.citus && Object.keys(values).length > 1) return '--citus takes only --jobs';
     const only = values.only?.split(',').map((each) => each.trim()) ?? null;
     if (values.storage) {
-      if (Object.keys(values).length > (only ? 2 : 1)) return '--storage takes only --only';
+      if (Object.keys(values).length > (only ? 2 : 1))
+        return '--storage takes only --only and --jobs';
       const ids = STORAGE_EXPERIMENTS.map(({ id }) => id);
       const unknown = only?.find((id) => !ids.includes(id));
       if (unknown !== undefined) return `unknown experiment ${unknown}; use ${ids.join(', ')}`;
@@ -83,6 +99,8 @@ function argumentsOf(given: readonly string[]): Arguments | string {
       json: values.json,
       ablations: !values['no-ablations'],
       defaults: values.defaults ?? false,
+      twin: !values['no-twin'],
+      threads,
     };
   } catch (error) {
     return (error as Error).message;
@@ -92,62 +110,30 @@ function argumentsOf(given: readonly string[]): Arguments | string {
 /** Where results and messages go. */
 export interface Outputs {
   readonly out: { write(text: string): unknown };
-  readonly err: { write(text: string): unknown; readonly isTTY?: boolean };
+  readonly err: { write(text: string): unknown };
 }
 
-const CLEAR = '\r\x1b[2K';
-
 /** Runs the harness with the arguments of a command line; returns the exit status. */
-export function main(given: readonly string[], { out, err }: Outputs): number | Promise<number> {
-  if (given.includes('--twin')) return twin(given, { out, err });
-  const options = argumentsOf(given);
+export async function main(
+  given: readonly string[],
+  outputs: Outputs,
+  run = runJobs,
+): Promise<number> {
+  const { out, err } = outputs;
+  const options = given.includes('--twin') ? twinOptions(given) : argumentsOf(given);
   if (typeof options === 'string') {
     err.write(`${options}\n${USAGE}\n`);
     return 2;
   }
+  if ('applications' in options) return (await twin(options, outputs)) ? 0 : 2;
   try {
-    const onProgress = (what: string, done: number, of: number) => {
-      if (err.isTTY) err.write(`${CLEAR}${done}/${of} ${what.slice(0, 90)}`);
-    };
-    const measure = (changes: Partial<Arguments> = {}) => {
-      const fidelity = measureFidelity({ ...options, ...changes, onProgress });
-      if (err.isTTY) err.write(CLEAR);
-      return fidelity;
-    };
-    const cloud = () => {
-      const section = recordCloud(onProgress);
-      if (err.isTTY) err.write(CLEAR);
-      return section;
-    };
-    const storage = () => {
-      const section = storageSection(options.only, onProgress);
-      if (err.isTTY) err.write(CLEAR);
-      return section;
-    };
-    const citus = () => {
-      const section = citusSection(onProgress);
-      if (err.isTTY) err.write(CLEAR);
-      return section;
-    };
-    if (options.citus) {
-      writeFileSync(REPORT, withCitus(readFileSync(REPORT, 'utf8'), citus()));
-      out.write(`${REPORT}\n`);
-    } else if (options.storage && options.only) out.write(storage());
-    else if (options.storage) {
-      const [head, tail] = readFileSync(REPORT, 'utf8').split(`\n${CLOUD_HEADING}`);
-      const [before] = head!.split(`\n${STORAGE_HEADING}`);
-      writeFileSync(REPORT, `${before}\n${storage()}\n${CLOUD_HEADING}${tail}`);
-      out.write(`${REPORT}\n`);
-    } else if (options.cloud) {
-      const [before] = readFileSync(REPORT, 'utf8').split(`\n${CLOUD_HEADING}`);
-      writeFileSync(REPORT, `${before}\n${cloud()}`);
-      out.write(`${REPORT}\n`);
-    } else {
-      const sections = () => [recordedTwin(), citus(), storage(), cloud()].join('\n');
-      publish(measure, sections, options, out);
-      if (isSummary(options)) return twin([], { out: err, err });
-    }
-    return 0;
+    const plan = planOf(options, out);
+    const log = (line: string) => err.write(`${line}\n`);
+    const { outcomeOf, errors } = await run(plan.jobs, options.threads, log);
+    plan.finish(outcomeOf);
+    for (const error of errors) log(`failed: ${error}`);
+    if (isSummary(options) && options.twin) await twin(heldOutOptions(), { out: err, err });
+    return errors.length > 0 ? 1 : 0;
   } catch (error) {
     if (!(error instanceof BadMeasurements)) throw error;
     err.write(`${error.problems.map(formatProblem).join('\n')}\n`);
@@ -155,28 +141,72 @@ export function main(given: readonly string[], { out, err }: Outputs): number | 
   }
 }
 
-/** Measures the imported applications, and rewrites their section if there is a new result. */
-async function twin(given: readonly string[], { out, err }: Outputs): Promise<number> {
-  const options = twinOptions(given);
-  if (typeof options === 'string') {
-    err.write(`${options}\n${USAGE}\n`);
-    return 2;
-  }
+/** Plans the simulations that the arguments ask for. Finishing writes their output. */
+function planOf(options: Arguments, out: Outputs['out']): Planned<unknown> {
+  const { only, folder, defaults, json } = options;
+  const rewrite = (section: Planned<string>, change: typeof withCitus) =>
+    followedBy(section, (text) => writeReport(change(readFileSync(REPORT, 'utf8'), text), out));
+  if (options.citus) return rewrite(planCitus(), withCitus);
+  if (options.cloud) return rewrite(planCloud(), withCloud);
+  if (options.storage && only) return followedBy(planStorage(only), (text) => out.write(text));
+  if (options.storage) return rewrite(planStorage(null), withStorage);
+  if (isSummary(options)) return planSummary(options, out);
+  return followedBy(planFidelity(options), (fidelity) => {
+    if (json !== '-') out.write(reportOf(fidelity, folder === DATA && !defaults, defaults));
+    writeRows(fidelity, json, out);
+  });
+}
+
+function followedBy<Result>(
+  plan: Planned<Result>,
+  action: (result: Result) => unknown,
+): Planned<unknown> {
+  return { jobs: plan.jobs, finish: (outcomeOf) => action(plan.finish(outcomeOf)) };
+}
+
+function planSummary({ folder, json }: Arguments, out: Outputs['out']): Planned<void> {
+  const calibrated = planFidelity({ folder, only: null, ablations: false, defaults: false });
+  const plain = planFidelity({ folder, only: WITH_DEFAULTS, ablations: false, defaults: true });
+  const sections = [planCitus(), planStorage(null), planCloud()];
+  return {
+    jobs: [calibrated, plain, ...sections].flatMap(({ jobs }) => jobs),
+    finish(outcomeOf) {
+      const fidelity = calibrated.finish(outcomeOf);
+      const summary = summaryOf(fidelity.results, plain.finish(outcomeOf).results);
+      const rest = sections.map((section) => section.finish(outcomeOf));
+      writeReport([summary, recordedTwin([]), ...rest].join('\n'), json === '-' ? null : out);
+      writeRows(fidelity, json, out);
+    },
+  };
+}
+
+/** Writes the report and the error ranges that follow from it, and prints the report's path. */
+function writeReport(text: string, out: Outputs['out'] | null): void {
+  writeFileSync(REPORT, text);
+  writeErrorRanges();
+  out?.write(`${REPORT}\n`);
+}
+
+/**
+ * Measures imported applications, and rewrites their section if there is a new result. Returns
+ * false if PostgreSQL is missing.
+ */
+async function twin(options: TwinOptions, { out, err }: Outputs): Promise<boolean> {
   try {
-    if (!(await recordTwin(options, (text) => out.write(text)))) return 0;
+    const measured = await recordTwin(options, (text) => out.write(text));
+    if (measured.length === 0) return true;
+    writeReport(withTwin(readFileSync(REPORT, 'utf8'), recordedTwin(measured), CITUS_HEADING), out);
+    return true;
   } catch (error) {
     if (!(error instanceof PostgresMissing)) throw error;
     err.write(`The imported applications were not measured. ${error.message}\n`);
-    return 2;
+    return false;
   }
-  writeFileSync(REPORT, withTwin(readFileSync(REPORT, 'utf8'), recordedTwin(), CITUS_HEADING));
-  out.write(`${REPORT}\n`);
-  return 0;
 }
 
 /** Whether the arguments ask for the whole of reports/fidelity.md. */
-function isSummary({ folder, only, defaults }: Arguments): boolean {
-  return folder === DATA && only === null && !defaults;
+function isSummary({ folder, only, defaults, cloud, citus, storage }: Arguments): boolean {
+  return folder === DATA && only === null && !(defaults || cloud || citus || storage);
 }
 
 /** Returns `report` with `section` as its Citus section, before the storage and cloud sections. */
@@ -187,20 +217,17 @@ export function withCitus(report: string, section: string): string {
   return `${before}\n${section}${report.slice(end)}`;
 }
 
-function publish(
-  measure: (changes?: Partial<Arguments>) => Fidelity,
-  publishedResults: () => string,
-  options: Arguments,
-  out: Outputs['out'],
-): void {
-  const { folder, json, defaults } = options;
-  const isBundled = folder === DATA;
-  const fidelity = measure(isSummary(options) ? { ablations: false } : {});
-  if (isSummary(options)) {
-    const summary = summaryOf(fidelity.results, measure({ defaults: true }).results);
-    writeFileSync(REPORT, `${summary}\n${publishedResults()}`);
-    if (json !== '-') out.write(`${REPORT}\n`);
-  } else if (json !== '-') out.write(reportOf(fidelity, isBundled && !defaults, defaults));
+function withStorage(report: string, section: string): string {
+  const [head, tail] = report.split(`\n${CLOUD_HEADING}`);
+  const [before] = head!.split(`\n${STORAGE_HEADING}`);
+  return `${before}\n${section}\n${CLOUD_HEADING}${tail}`;
+}
+
+function withCloud(report: string, section: string): string {
+  return `${report.split(`\n${CLOUD_HEADING}`)[0]}\n${section}`;
+}
+
+function writeRows(fidelity: Fidelity, json: string | undefined, out: Outputs['out']): void {
   if (json === undefined) return;
   const rows = `${JSON.stringify(
     fidelity.results.flatMap((result) => result.rows),

@@ -17,7 +17,7 @@ const TRANSACTIONS = 50_000;
 const SHORTEST_SECONDS = 1.5;
 const LONGEST_SECONDS = 8;
 /** The number of seeds for a point whose result varies by seed. */
-export const SEEDS = 5;
+export const SEEDS = 3;
 /** Starting a backend takes about 4 ms on two cores, and the first transactions collide. */
 const WARMUP_SECONDS = 0.5;
 const WARMUP_SECONDS_PER_CLIENT = 0.008;
@@ -54,21 +54,26 @@ export const STEADY =
 /**
  * A page that was updated before is pruned at each further update, which writes WAL, and late
  * experiments ran on such tables. So before the warm-up, unmeasured sessions update each page three
- * times on average. A page holds about 50 pgbench rows.
+ * times on average. A page holds about 50 pgbench rows. A transaction makes many updates, which is
+ * cheaper to simulate; `perSecond` counts updates.
  */
 const AGEING = {
   clients: 8,
   perSecond: 8_000,
   updatesPerPage: 3,
   rowsPerPage: 50,
-  script: [
-    '\\set aid random(1, 100000 * :scale)',
-    'BEGIN;',
-    'SET LOCAL synchronous_commit TO off;',
-    'UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;',
-    'END;',
-  ].join('\n'),
+  updatesPerTransaction: 20,
 } as const;
+
+const AGEING_SCRIPT = [
+  'BEGIN;',
+  'SET LOCAL synchronous_commit TO off;',
+  ...Array.from({ length: AGEING.updatesPerTransaction }, () => [
+    '\\set aid random(1, 100000 * :scale)',
+    'UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;',
+  ]).flat(),
+  'END;',
+].join('\n');
 
 function ageingSeconds(meta: Meta): number {
   const pages = ((meta.scale ?? 1) * 100_000) / AGEING.rowsPerPage;
@@ -133,9 +138,9 @@ interface Before {
 const NOTHING_BEFORE: Before = { seconds: 0, transactions: {}, clients: {} };
 
 function ageingOf({ meta, sinceCheckpoint }: PgbenchPlan): Before {
-  const { perSecond, script } = AGEING;
+  const { perSecond } = AGEING;
   const seconds = ageingSeconds(meta);
-  const ageing = { ageing: { script } };
+  const ageing = { ageing: { script: AGEING_SCRIPT } };
   const first = { ageing: ageingClients(0, seconds) };
   if (sinceCheckpoint === undefined) return { seconds, transactions: ageing, clients: first };
   const next = seconds + CHECKPOINT_SECONDS;
@@ -153,8 +158,9 @@ function ageingOf({ meta, sinceCheckpoint }: PgbenchPlan): Before {
 }
 
 function ageingClients(from: number, to: number) {
-  const { clients, perSecond } = AGEING;
-  const times = { starts: duration(from), ends: duration(to), rate: `${perSecond}/s` };
+  const { clients, perSecond, updatesPerTransaction } = AGEING;
+  const rate = `${perSecond / updatesPerTransaction}/s`;
+  const times = { starts: duration(from), ends: duration(to), rate };
   return {
     host: 'box',
     count: clients,

@@ -1,22 +1,70 @@
 /** Runs the scenario of a point, if the simulator can, and compares. */
-import { formatProblem, loadScenario, simulate } from '../../src/index.ts';
 import { knownMetric } from '../../src/measure/catalog.ts';
-import type { Metrics, Point } from './experiment.ts';
+import type { Metrics, Point, ScenarioFile } from './experiment.ts';
+import { attempt, failure, type Job, type Planned } from './jobs/job.ts';
 import { keptPlans, lacksPlans } from './plans.ts';
 import { type Predicted, type Row, rowsOf } from './row.ts';
+import { formatProblem, loadScenario, simulate } from './simulator.ts';
 import { leastShare, mean, median } from './statistics.ts';
 
-export interface Outcome {
+export interface Prediction {
   readonly rows: readonly Row[];
   /** Why nothing was predicted; null if it was. */
   readonly refused: string | null;
-  readonly seconds: number;
 }
 
-/** The rows of one point, with changes of the scenario as `--set` takes them. */
-export function predict(experiment: string, point: Point, set: readonly string[] = []): Outcome {
-  const started = performance.now();
-  const runs = runSeeds(point, set);
+/** The metrics of each seed, or the reason why the scenario cannot be run. */
+type Runs = readonly Metrics[] | string;
+
+/** Simulates one point in this thread. */
+export function predict(experiment: string, point: Point): Prediction {
+  return predictionOf(
+    experiment,
+    point,
+    obstacleTo(point) ?? runSeeds(point.scenario, [], point.seeds),
+  );
+}
+
+/** Plans one point, with changes of the scenario as `--set` takes them. */
+export function planPoint(
+  experiment: string,
+  section: string,
+  point: Point,
+  set: readonly string[] = [],
+): Planned<Prediction> {
+  const without = (reason: string) => predictionOf(experiment, point, reason);
+  const obstacle = obstacleTo(point);
+  if (obstacle !== null) return { jobs: [], finish: () => without(obstacle) };
+  const { name, scenario, seeds } = point;
+  const given = [scenario, set, seeds];
+  const job: Job = { section, name, cost: costOf(point), task: 'runSeeds', given };
+  return {
+    jobs: [job],
+    finish(outcomeOf) {
+      const runs = outcomeOf<Runs>(job);
+      const made =
+        'error' in runs ? runs : attempt(() => predictionOf(experiment, point, runs.value));
+      return 'error' in made ? without(failure(made.error)) : made.value;
+    },
+  };
+}
+
+/** Guesses CPU seconds from the number of transactions; an unknown rate counts as a low one. */
+function costOf({ scenario, measured, seeds }: Point): number {
+  const duration = String(scenario['duration']);
+  const seconds = Number.parseFloat(duration) / (duration.endsWith('ms') ? 1000 : 1);
+  return (seeds * seconds * Math.max(500, measured['tps']?.[0] ?? 0)) / 30_000;
+}
+
+function obstacleTo({ missing, needs }: Point): string | null {
+  const unknown = needs.filter((name) => !knownMetric(name));
+  if (unknown.length === 0) return missing ?? null;
+  return missing ?? `${unknown.join(', ')}: not measured by the simulator yet`;
+}
+
+function predictionOf(experiment: string, point: Point, simulated: Runs): Prediction {
+  const runs =
+    typeof simulated === 'string' ? simulated : simulated.map((metrics) => point.predict(metrics));
   const refused = typeof runs === 'string' ? runs : null;
   const predicted = typeof runs === 'string' ? null : average(runs);
   const { name, measured, ranged } = point;
@@ -28,11 +76,7 @@ export function predict(experiment: string, point: Point, set: readonly string[]
     const [row] = rowsOf(experiment, name, { in_range: [isMany ? 0.9 : 1] }, { in_range });
     rows.push(isMany ? { ...row!, interval: [leastShare(0.9, repeats), 1] } : row!);
   }
-  return {
-    rows,
-    refused,
-    seconds: (performance.now() - started) / 1000,
-  };
+  return { rows, refused };
 }
 
 /** From this many repeats on, one in ten may lie outside the 90% range of the runs. */
@@ -46,34 +90,22 @@ function inside(repeats: readonly number[], runs: readonly Predicted[], metric: 
   return repeats.map((value) => (value >= low && value <= high ? 1 : 0));
 }
 
-/** Returns the prediction of each seed, or the reason why the point cannot be run. */
-function runSeeds(point: Point, set: readonly string[]): readonly Predicted[] | string {
-  if (point.missing !== undefined) return point.missing;
-  const missing = point.needs.filter((name) => !knownMetric(name));
-  if (missing.length > 0) return `${missing.join(', ')}: not measured by the simulator yet`;
-  const loaded = loadScenario(JSON.stringify(point.scenario), {
-    ...{ set, file: point.name, plans: keptPlans },
-  });
+/** Simulates a scenario with the seeds from 1 to `seeds`. */
+export function runSeeds(scenario: ScenarioFile, set: readonly string[], seeds: number): Runs {
+  const loaded = loadScenario(JSON.stringify(scenario), { set, plans: keptPlans });
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
   if (lacksPlans(loaded.scenario)) return 'its plans have not been made: see plans.ts';
-  const key = JSON.stringify([point.scenario, set]);
-  if (last.key !== key) last = { key, runs: [] };
-  const { runs } = last;
-  for (let seed = runs.length + 1; seed <= point.seeds; seed++) {
+  const runs: Metrics[] = [];
+  for (let seed = 1; seed <= seeds; seed++) {
     const result = simulate(loaded.runs[0]!, { seed });
     if ('refused' in result) {
       return result.refused.map(({ what, why }) => `${what}: ${why}`).join('; ');
     }
-    if (result.lawsBroken.length > 0) {
-      throw new Error(`${point.name}: ${JSON.stringify(result.lawsBroken)}`);
-    }
+    if (result.lawsBroken.length > 0) throw new Error(JSON.stringify(result.lawsBroken));
     runs.push(result.metrics as Metrics);
   }
-  return runs.slice(0, point.seeds).map((metrics) => point.predict(metrics));
+  return runs;
 }
-
-/** The last scenario's metrics by seed, cached because the next point may share the scenario. */
-let last: { readonly key: string; readonly runs: Metrics[] } = { key: '', runs: [] };
 
 /** One more disk stall changes a p99 a lot, so the median over seeds is used for it. */
 const TAIL = 'p99_ms';

@@ -40,7 +40,7 @@ function summary({ results, without }: Fidelity): string {
     });
     const missing = refused.size;
     if (missing === 0) return judged;
-    const note = `${missing} points not simulated yet`;
+    const note = `${missing} points not simulated`;
     return [...judged, [experiment.name, note, '', '', '', '', 'open']];
   });
   const head = ['experiment', 'target', 'allowed', 'median', 'worst', 'within', 'verdict'];
@@ -99,7 +99,7 @@ function cell(row: Row | undefined): string {
 function refusals({ refused }: ExperimentResult): string {
   const reasons = groupBy([...refused], ([, why]) => why);
   const lines = [...reasons].map(([why, points]) => `- ${points.length} points: ${why}`);
-  return `Not simulated yet:\n\n${lines.join('\n')}\n`;
+  return `Not simulated:\n\n${lines.join('\n')}\n`;
 }
 
 const ABLATED = ['tps', 'p50_ms', 'p99_ms', 'wal_bytes_per_txn', 'lost_commits', 'outage_s'];

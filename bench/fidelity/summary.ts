@@ -1,7 +1,9 @@
 /** reports/fidelity.md: the errors with the calibrated profile beside those with the defaults. */
 import { BASIS, CAUSES } from './causes.ts';
+import { MOST_SEEDS } from './defaults.ts';
 import type { ExperimentResult } from './harness.ts';
 import { limitsOf, percent, table } from './markdown.ts';
+import { SEEDS } from './pgbench.ts';
 import { type Row, type Verdict, verdicts } from './row.ts';
 
 const HEAD = `# Fidelity
@@ -11,10 +13,11 @@ compares the result with PostgreSQL 15.18 on a 2-vCPU AMD EPYC virtual machine w
 where clients and servers shared the cores. Each experiment runs in two ways:
 
 - **Calibrated**: one hardware profile, derived from single-client measurements of that host (C1 to
-  C3), with the Linux scheduler and pgbench's own CPU time. Points that vary by seed use five seeds.
+  C3), with the Linux scheduler and pgbench's own CPU time. Points that vary by seed use ${SEEDS}.
 - **Default**: only the cores, the memory and the median disk latencies, with the default CPU costs
-  and scheduler, and clients that use no CPU. Points use one seed, or 20 for lost commits and
-  failovers. The default costs were measured on a similar CPU.
+  and scheduler, and clients that use no CPU. Points use one seed, or ${MOST_SEEDS} for lost commits and
+  failovers. The default costs were measured on a similar CPU. The calibration itself, V7 and V8
+  are not run this way, because CPU costs do not decide the results of those two.
 
 An error is |simulated − measured| / measured; for ratios it is the difference in points. A point is
 within its target if its error is below the target, or below twice the spread of the measurement's
@@ -25,6 +28,13 @@ settings, or \`--json FILE\` for the raw rows.
 const BASIS_NOTE = `The profile is fitted to C2b. *Seen* means that the experiment's errors guided
 which mechanisms were built, so it is not a blind test. *Predicted* means that no rule or value is
 known to have been chosen for it, although its results were available.
+`;
+
+/** The experiments that also run with default settings. */
+export const WITH_DEFAULTS = 'V1 V2 V3 V4 V5 V6 V9 V10 V11 V11b V12'.split(' ');
+
+const CAUSES_NOTE = `These explanations come from studying earlier runs. They are listed for the
+experiments that miss a target above, and may not account for every miss.
 `;
 
 /** The quantities that several experiments measure. */
@@ -45,7 +55,13 @@ export function summaryOf(
     title,
     BASIS[name] ?? '',
   ]);
-  const causes = CAUSES.map(({ experiments, text }) => `- ${experiments.join(', ')}: ${text}\n`);
+  const missing = calibrated
+    .filter(({ rows }) => verdicts(rows).some(({ met }) => !met))
+    .map(({ experiment }) => experiment.name);
+  const causes = CAUSES.flatMap(({ experiments: all, text }) => {
+    const names = all.filter((name) => missing.includes(name));
+    return names.length > 0 ? [`- ${names.join(', ')}: ${text}\n`] : [];
+  });
   return [
     HEAD,
     '## Overview\n\nMedian and worst error of the pgbench runs.\n',
@@ -55,17 +71,19 @@ export function summaryOf(
     table(['Name', 'Subject', 'Basis'], experiments),
     '## Verdicts\n\nMedian error, worst error, and the points within the target.\n',
     verdictTable(calibrated, defaults),
-    ...calibrated.flatMap(({ experiment, refused }) =>
-      refused.size === 0 ? [] : [skipped(experiment.name, refused)],
-    ),
     '## Causes of misses with the calibrated profile\n',
+    CAUSES_NOTE,
     causes.join(''),
   ].join('\n');
 }
 
-function skipped(name: string, refused: ReadonlyMap<string, string>): string {
-  const reasons = [...new Set(refused.values())].join('; ');
-  return `${refused.size} points of ${name} are not simulated: ${reasons}.\n`;
+/** Returns a row of the verdicts for each point that has no prediction in one of the two ways. */
+function skipped({ experiment, refused }: ExperimentResult, plain: ExperimentResult | undefined) {
+  const points = new Set([...refused.keys(), ...(plain?.refused.keys() ?? [])]);
+  return [...points].map((point) => [
+    ...[experiment.name, `not simulated: ${point}`, ''],
+    ...[refused.get(point) ?? '', plain?.refused.get(point) ?? ''],
+  ]);
 }
 
 /** The verdicts of the calibrated rows, each with that of the default rows for the same target. */
@@ -99,12 +117,14 @@ function verdictTable(
   calibrated: readonly ExperimentResult[],
   defaults: readonly ExperimentResult[],
 ): string {
-  const lines = calibrated.flatMap(({ experiment, rows }) => {
-    const others = defaults.find((each) => each.experiment === experiment)?.rows ?? [];
-    return paired(rows, others).map(([own, other]) => [
+  const lines = calibrated.flatMap((result) => {
+    const { experiment, rows } = result;
+    const plain = defaults.find((each) => each.experiment === experiment);
+    const compared = paired(rows, plain?.rows ?? []).map(([own, other]) => [
       ...[experiment.name, own.target.name, limitsOf(own.target)],
       ...[judged(own), judged(other)],
     ]);
+    return [...compared, ...skipped(result, plain)];
   });
   return table(['Experiment', 'Quantity', 'Target', 'Calibrated', 'Default'], lines);
 }

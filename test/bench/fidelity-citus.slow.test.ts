@@ -3,13 +3,10 @@ import { isMet } from '../../bench/fidelity/citus/comparison.ts';
 import { TRANSACTIONS } from '../../bench/fidelity/citus/transactions.ts';
 import { withCitus } from '../../bench/fidelity/main.ts';
 
-/** Opens a connection in every transaction, and is too slow; see reports/fidelity.md. */
-const KNOWN_MISS = 'One UPDATE, two shards of one worker';
-
 test('round trips, flushes and delayed latency match the measured Citus cluster', () => {
-  const comparisons = TRANSACTIONS.run().filter(({ point }) => point !== KNOWN_MISS);
+  const comparisons = TRANSACTIONS.run();
   expect(comparisons.filter((each) => isMet(each) === false)).toEqual([]);
-  expect(comparisons.filter(isMet)).toHaveLength(6 * 4);
+  expect(comparisons.filter(isMet)).toHaveLength(7 * 4);
 }, 30_000);
 
 test('--citus inserts or replaces its section and keeps the others', () => {

@@ -14,14 +14,14 @@ import { formatProblem } from '../../src/scenario/problem.ts';
 import { isTurnOf } from '../helpers/sample.ts';
 import { directoryOf, syntheticFiles, syntheticV1, TRUTH, withFewSamples } from './measurements.ts';
 
-function run(...given: string[]) {
+async function run(...given: string[]) {
   const texts = { out: '', err: '' };
   const stream = (name: 'out' | 'err') => ({
     write: (text: string) => {
       texts[name] += text;
     },
   });
-  const status = main(given, { out: stream('out'), err: stream('err') });
+  const status = await main([...given, '--jobs', '1'], { out: stream('out'), err: stream('err') });
   return { status, ...texts };
 }
 
@@ -37,11 +37,12 @@ function roundTripAcrossCores(): number {
 }
 
 describe('npm run fidelity on user-supplied measurements', () => {
-  test('one client alone: calibrated costs with cold caches, and two wake-ups', () => {
-    const { status, out, err } = run(
+  test('one client alone: calibrated costs with cold caches, and two wake-ups', async () => {
+    const { status, out, err } = await run(
       ...['--data', tiny(), '--only', 'V1', '--no-ablations', '--json', '-'],
     );
-    expect([status, err]).toEqual([0, '']);
+    expect(status).toBe(0);
+    expect(err).toMatch(/V1 is done; its jobs took [\d.]+ s\n$/);
     const rows = JSON.parse(out) as Row[];
     const [point] = rows;
     expect(Object.keys(point!)).toEqual([
@@ -56,7 +57,7 @@ describe('npm run fidelity on user-supplied measurements', () => {
     expect(of('p50_ms').predicted).toBeCloseTo(roundTrip / 1000, 3);
   });
 
-  test('--defaults ignores the calibration', () => {
+  test('--defaults ignores the calibration', async () => {
     const files = syntheticFiles();
     const { points } = files['C2b'] as { points: { placement: string; lat: { p50_ms: number } }[] };
     // 20 us more per round trip across cores, which the calibration attributes to wake-ups
@@ -66,19 +67,21 @@ describe('npm run fidelity on user-supplied measurements', () => {
     }));
     const folders = [tiny(), directoryOf({ ...files, C2b: { points: slower }, V1: syntheticV1() })];
     const throughputs = (flag: string) =>
-      folders.map((folder) => {
-        const { out } = run('--data', folder, '--only', 'V1', flag, '--json', '-');
-        return (JSON.parse(out) as Row[]).find(({ metric }) => metric === 'tps')!.predicted!;
-      });
-    const [fast, slow] = throughputs('--no-ablations');
+      Promise.all(
+        folders.map(async (folder) => {
+          const { out } = await run('--data', folder, '--only', 'V1', flag, '--json', '-');
+          return (JSON.parse(out) as Row[]).find(({ metric }) => metric === 'tps')!.predicted!;
+        }),
+      );
+    const [fast, slow] = await throughputs('--no-ablations');
     expect(1e6 / slow! - 1e6 / fast!).toBeCloseTo(20, 0);
-    const [first, second] = throughputs('--defaults');
+    const [first, second] = await throughputs('--defaults');
     expect(first).toBeGreaterThan(0);
     expect(second).toBe(first);
   });
 
-  test('--no-ablations leaves out the ablations', () => {
-    const { out } = run('--data', tiny(), '--only', 'V1', '--no-ablations');
+  test('--no-ablations leaves out the ablations', async () => {
+    const { out } = await run('--data', tiny(), '--only', 'V1', '--no-ablations');
     expect(out).toContain('## V1: Clients 1 to 256');
     expect(out).not.toContain('without a mechanism');
   });
@@ -87,10 +90,10 @@ describe('npm run fidelity on user-supplied measurements', () => {
 describe.runIf(isTurnOf('fidelity of a whole directory'))('a whole directory', () => {
   const folder = directoryOf({ ...syntheticFiles(), V1: syntheticV1(), V91: {}, V90: {} });
   const json = join(folder, 'rows.json');
-  let report: ReturnType<typeof run>;
+  let report: Awaited<ReturnType<typeof run>>;
   let rows: readonly Row[];
-  beforeAll(() => {
-    report = run('--data', folder, '--json', json);
+  beforeAll(async () => {
+    report = await run('--data', folder, '--json', json);
     rows = JSON.parse(readFileSync(json, 'utf8')) as Row[];
   }, 240_000);
 
@@ -118,42 +121,46 @@ describe.runIf(isTurnOf('fidelity of a whole directory'))('a whole directory', (
 });
 
 describe('an unusable directory gives exit status 2 and the location', () => {
-  const broken = (files: Record<string, unknown>, ...given: string[]) => {
+  const broken = async (files: Record<string, unknown>, ...given: string[]) => {
     const folder = directoryOf({ ...syntheticFiles(), V1: syntheticV1(), ...files });
-    const { status, out, err } = run('--data', folder, ...given);
+    const { status, out, err } = await run('--data', folder, ...given);
     expect([status, out]).toEqual([2, '']);
     return err.replaceAll(`${folder}/`, '');
   };
 
-  test('a column that is not a number', () => {
+  test('a column that is not a number', async () => {
     const v1 = JSON.stringify(syntheticV1(), null, 1).replace('"tps": 76000', '"tps": "fast"');
     const line = v1.split('\n').findIndex((each) => each.includes('fast')) + 1;
-    expect(broken({ V1: v1 })).toBe(`V1.json:${line}:11: points.0.tps: is not a number\n`);
+    expect(await broken({ V1: v1 })).toBe(`V1.json:${line}:11: points.0.tps: is not a number\n`);
   });
 
-  test('a column that is missing, and a file of another shape', () => {
-    expect(broken({ C3: { points: [{ clients: 1, transport: 'unix' }] } })).toContain(
+  test('a column that is missing, and a file of another shape', async () => {
+    expect(await broken({ C3: { points: [{ clients: 1, transport: 'unix' }] } })).toContain(
       'points.0.server_cpu_us_per_txn: is not a number',
     );
-    expect(broken({ V1: [] })).toMatch(/^V1\.json:1:1: /);
+    expect(await broken({ V1: [] })).toMatch(/^V1\.json:1:1: /);
   });
 
-  test('JSON that is cut off', () => {
-    expect(broken({ C1: '{"meta": {},\n "tests": [' })).toMatch(/^C1\.json:2:\d+: JSON: /);
+  test('JSON that is cut off', async () => {
+    expect(await broken({ C1: '{"meta": {},\n "tests": [' })).toMatch(/^C1\.json:2:\d+: JSON: /);
   });
 
-  test('missing calibration, no experiment, or an unknown name', () => {
+  test('missing calibration, no experiment, or an unknown name', async () => {
     const folder = directoryOf({ V1: syntheticV1() });
-    expect(run('--data', folder)).toMatchObject({ status: 2 });
-    expect(run('--data', folder).err).toContain('C1.json:1:1: the file: is required but missing');
-    const none = run('--data', directoryOf(syntheticFiles()));
+    expect(await run('--data', folder)).toMatchObject({ status: 2 });
+    expect((await run('--data', folder)).err).toContain(
+      'C1.json:1:1: the file: is required but missing',
+    );
+    const none = await run('--data', directoryOf(syntheticFiles()));
     expect([none.status, none.err]).toEqual([2, expect.stringContaining('has none of V1.json')]);
-    expect(broken({}, '--only', 'V77')).toContain('V77:1:1: the directory: is not an experiment');
-    expect(broken({}, '--only', 'V2')).toContain('has no V2.json');
+    expect(await broken({}, '--only', 'V77')).toContain(
+      'V77:1:1: the directory: is not an experiment',
+    );
+    expect(await broken({}, '--only', 'V2')).toContain('has no V2.json');
   });
 
-  test('an option that does not exist', () => {
-    const { status, err } = run('--dta', 'x');
+  test('an option that does not exist', async () => {
+    const { status, err } = await run('--dta', 'x');
     expect(status).toBe(2);
     expect(err).toContain('npm run fidelity -- [--data DIR]');
   });

@@ -1,6 +1,6 @@
 /** The measured Citus cluster as a scenario, and the means to simulate variations of it. */
-import { formatProblem, loadScenario, simulate } from '../../../src/index.ts';
 import { keptPlans } from '../plans.ts';
+import { formatProblem, loadScenario, simulate } from '../simulator.ts';
 
 /** Round trips in ms between the coordinator and a worker, without and with the injected delay. */
 export const NEAR_MS = 0.07;
@@ -8,6 +8,9 @@ export const FAR_MS = 5.3;
 
 /** Sized so that scanning one shard takes the 20.6 ms that a sleeping task took on a worker. */
 const ROWS_PER_LONG_TASK = 450_000;
+
+/** The measured workers asked for no password, so a new connection has no SCRAM exchange. */
+const WORKER = { zone: 'b', hardware: 'db', pg_hba: 'host all all all trust' };
 
 const update = (tenant: string) =>
   `UPDATE documents SET doc = repeat('y', 100) WHERE ${tenant} AND id = :i;`;
@@ -75,8 +78,8 @@ export function scenarioOf(variation: Variation): string {
     },
     servers: {
       coord: { zone: 'a', hardware: 'db' },
-      w1: { zone: 'b', hardware: 'db' },
-      w2: { zone: 'b', hardware: 'db' },
+      w1: WORKER,
+      w2: WORKER,
     },
     citus: { coordinator: 'coord', workers: ['w1', 'w2'], shard_count: 32, ...citus },
     workload: {

@@ -1,4 +1,5 @@
 /** The part of reports/fidelity.md that covers Citus. */
+import { failure, type Job, type Outcome, type Planned } from '../jobs/job.ts';
 import { percent, table } from '../markdown.ts';
 import { groupBy } from '../statistics.ts';
 import { type CitusExperiment, type Comparison, isMet } from './comparison.ts';
@@ -15,24 +16,35 @@ const METHOD = `\`npm run fidelity -- --citus\` rewrites this section alone.
 The measurements are of Citus 13.2.2 on
 PostgreSQL 15.18: a coordinator, two workers, 32 shards and one pgbench client, all on one busy
 two-core host. "With delay" adds 2.5 ms each way between the coordinator and the workers, except
-to TCP handshakes. The simulation uses default CPU costs, a 0.3 ms fsync and one seed. The model was
+to TCP handshakes. The workers trust the coordinator. The simulation uses default CPU costs, a 0.3 ms
+fsync and one seed. The model was
 written with these measurements at hand, so they check its protocol and are not a blind prediction.
 
 Cells show measured → simulated, and **bold** misses its target. Counts must be equal, and times
 within 15%. Figures in parentheses have no target: they mostly reflect the load on that host.
 `;
 
-/** Runs all Citus experiments. Returns Markdown. */
-export function citusSection(onProgress: (what: string, done: number, of: number) => void): string {
-  const parts = EXPERIMENTS.map((experiment, index) => {
-    onProgress(experiment.title, index, EXPERIMENTS.length);
-    return partOf(experiment);
+/** Plans the section's Markdown, with a job for each experiment. */
+export function planCitus(): Planned<string> {
+  const jobs = EXPERIMENTS.map(({ title: name }, index): Job => {
+    return { section: 'Citus', name, cost: 10, task: 'runCitus', given: [index] };
   });
-  return [CITUS_HEADING, METHOD, ...parts].join('\n');
+  return {
+    jobs,
+    finish(outcomeOf) {
+      const parts = EXPERIMENTS.map((each, index) => partOf(each, outcomeOf(jobs[index]!)));
+      return [CITUS_HEADING, METHOD, ...parts].join('\n');
+    },
+  };
 }
 
-function partOf({ title, notes, run }: CitusExperiment): string {
-  const all = run();
+export function runCitus(index: number): Comparison[] {
+  return EXPERIMENTS[index]!.run();
+}
+
+function partOf({ title, notes }: CitusExperiment, outcome: Outcome<Comparison[]>): string {
+  if ('error' in outcome) return `### ${title}\n\n${failure(outcome.error)}\n`;
+  const all = outcome.value;
   const quantities = [...groupBy(all, ({ quantity }) => quantity).keys()];
   const rows = [...groupBy(all, ({ point }) => point)].map(([point, own]) => [
     point,

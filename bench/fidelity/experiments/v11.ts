@@ -28,7 +28,7 @@ type Measurement = z.output<typeof point>;
 
 const FAULT_SECONDS = 30;
 /** In a third of the seeds the etcd leader is on the primary's node. */
-const SEEDS = 90;
+const SEEDS = 60;
 
 function processors(clusters: string): string[] {
   return [
@@ -109,7 +109,7 @@ function pointsOf(
   const read = readMeasurements(folder, experiment, file);
   const box = machine(read.meta, calibration);
   const settings = postgresql(read.meta, { wal_sender_timeout: '10s', shared_buffers: '64MB' });
-  const points = groupsOf(read.points).map(({ name, runs, predict, isRanged }): Point => {
+  return groupsOf(read.points).map(({ name, runs, predict, isRanged }): Point => {
     const first = runs[0]!;
     return {
       name,
@@ -121,8 +121,6 @@ function pointsOf(
       ...(isRanged ? { ranged: ['outage_s', 'new_leader_s', 'old_writes_s'] } : {}),
     };
   });
-  // Points with the same scenario are adjacent, so that they share its runs.
-  return [...groupBy(points, ({ scenario }) => JSON.stringify(scenario)).values()].flat();
 }
 
 function isFailover({ kind }: Measurement): boolean {

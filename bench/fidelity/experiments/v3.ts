@@ -21,9 +21,9 @@ const file = z.object({ meta, points: z.array(kill).min(1) });
 
 /** Runs in which proxy and primary were killed further apart are dropped (see data/README.md). */
 const MOST_SPREAD_MILLISECONDS = 3;
-const FAULT_SECONDS = 2;
-/** A near standby rarely loses a commit, so estimating the mean takes more seeds. */
-const SEEDS = { near: 200, far: 20 };
+const FAULT_SECONDS = 1;
+/** A near asynchronous standby rarely loses a commit, so estimating the mean takes more seeds. */
+const SEEDS = { rare: 200, usual: 20 };
 
 const INSERT =
   'INSERT INTO pgbench_history (tid, bid, aid, delta, mtime) ' +
@@ -81,7 +81,7 @@ function pointOf(name: string, runs: readonly Kill[], own: Meta, calibration: Ca
     measured: { lost_commits: runs.map(({ lost }) => lost) },
     scenario: { ...scenario, workload: { ...workload, transactions: { txn: { script: INSERT } } } },
     needs: [],
-    seeds: delay > 0 ? SEEDS.far : SEEDS.near,
+    seeds: isAsync && delay === 0 ? SEEDS.rare : SEEDS.usual,
     predict: (metrics) => ({ lost_commits: metrics['commits.lost'] }),
   };
 }
@@ -90,7 +90,7 @@ const BEGAN = { event: 'fault.began' };
 
 const FAULTS = [
   {
-    at: { min: `${FAULT_SECONDS}s`, max: `${FAULT_SECONDS + 0.5}s` },
+    at: { min: `${FAULT_SECONDS}s`, max: `${FAULT_SECONDS + 0.25}s` },
     cut: { from: 'pg1', to: 'a' },
   },
   { when: BEGAN, crash: 'pg1' },

@@ -1,4 +1,5 @@
 /** The part of reports/fidelity.md that covers Aurora, Neon and AlloyDB. */
+import { failure, type Job, type Outcome, type Planned } from '../jobs/job.ts';
 import { table } from '../markdown.ts';
 import { STORAGE_EXPERIMENTS } from './catalog.ts';
 import type { Comparison, StorageExperiment } from './experiment.ts';
@@ -11,23 +12,30 @@ const METHOD = `\`npm run fidelity -- --storage\` rewrites this section alone; w
 the simulated ones, so only ratios and shapes are compared, with one seed each.
 `;
 
-/** Runs the experiments with the given IDs, or all if `only` is null. Returns Markdown. */
-export function storageSection(
-  only: readonly string[] | null,
-  onProgress: (what: string, done: number, of: number) => void,
-): string {
+/** Plans the Markdown of the experiments with the given IDs, or of all if `only` is null. */
+export function planStorage(only: readonly string[] | null): Planned<string> {
   const wanted = STORAGE_EXPERIMENTS.filter(({ id }) => only?.includes(id) ?? true);
-  const parts = wanted.map((experiment, index) => {
-    onProgress(experiment.title, index, wanted.length);
-    return partOf(experiment);
+  const jobs = wanted.map(({ id }): Job => {
+    return { section: 'storage', name: id, cost: 20, task: 'runStorage', given: [id] };
   });
-  return [STORAGE_HEADING, METHOD, ...parts].join('\n');
+  return {
+    jobs,
+    finish(outcomeOf) {
+      const parts = wanted.map((each, index) => partOf(each, outcomeOf(jobs[index]!)));
+      return [STORAGE_HEADING, METHOD, ...parts].join('\n');
+    },
+  };
 }
 
-function partOf(experiment: StorageExperiment): string {
+export function runStorage(id: string): Comparison[] {
+  return STORAGE_EXPERIMENTS.find((each) => each.id === id)!.run();
+}
+
+function partOf(experiment: StorageExperiment, outcome: Outcome<Comparison[]>): string {
   const { id, title, source, notes } = experiment;
   const header = ['Quantity', 'Published', 'Accepted', 'Simulated', 'Verdict'];
-  const rows = table(header, experiment.run().map(rowOf));
+  const rows =
+    'error' in outcome ? `${failure(outcome.error)}\n` : table(header, outcome.value.map(rowOf));
   return [`### ${id} ${title}\n`, `Source: ${source}. ${notes}\n`, rows].join('\n');
 }
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { applicationNames } from './application.ts';
+import { applicationNames, readApplication } from './application.ts';
 import { QUESTIONS, type Question } from './records.ts';
 
 export const TWIN_USAGE =
@@ -21,6 +21,14 @@ export interface TwinOptions {
   readonly directory: string | null;
   readonly steps: readonly Step[];
   readonly questions: readonly Question[];
+}
+
+/** Returns the options of a whole fidelity run: short measurements of the held-out applications. */
+export function heldOutOptions(): TwinOptions {
+  const applications = applicationNames().filter(
+    (name) => readApplication(name).role === 'held-out',
+  );
+  return { applications, seconds: 12, directory: null, steps: STEPS, questions: QUESTIONS };
 }
 
 /** Returns the options, or a message if they are invalid. */

@@ -21,35 +21,36 @@ import { comparison, twinSection } from './section.ts';
 const resultFile = (name: string) =>
   fileURLToPath(new URL(`results/${name}.json`, import.meta.url));
 
-/** Returns the report's section for the stored results. */
-export function recordedTwin(): string {
+/** Returns the report's section for the stored results, of which `measured` names the new ones. */
+export function recordedTwin(measured: readonly string[]): string {
   return twinSection(
     applicationNames().flatMap((name) => {
       const result = readRecord<Result>(resultFile(name));
       return result ? [[readApplication(name), result] as const] : [];
     }),
+    measured,
   );
 }
 
-/** Runs the chosen steps; returns whether any stored result changed. */
+/** Runs the chosen steps; returns the applications whose stored result changed. */
 export async function recordTwin(
   options: TwinOptions,
   log: (text: string) => void,
-): Promise<boolean> {
+): Promise<string[]> {
   const parent = options.directory ?? mkdtempSync(join(tmpdir(), 'pgherd-twin-'));
-  let hasRecorded = false;
+  const measured: string[] = [];
   try {
     for (const name of options.applications) {
       const result = await runSteps(readApplication(name), join(parent, name), options, log);
       if (result === null) continue;
       mkdirSync(dirname(resultFile(name)), { recursive: true });
       writeRecord(resultFile(name), result);
-      hasRecorded = true;
+      measured.push(name);
     }
   } finally {
     if (options.directory === null) rmSync(parent, { recursive: true, force: true });
   }
-  return hasRecorded;
+  return measured;
 }
 
 /** Returns null unless all questions were asked and `folder` has the records of all steps. */
