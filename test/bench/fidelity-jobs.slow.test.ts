@@ -42,7 +42,7 @@ test('long jobs run first, equal ones once, and an error spoils only its point',
     'broken',
     'short',
   ]);
-  expect(errors).toEqual([expect.stringContaining('no-such-script')]);
+  expect(errors).toEqual([expect.stringContaining('is not a transaction')]);
   expect(all.map(({ rows }) => rows[0]!.predicted === null)).toEqual([false, true, false, false]);
   const result = {
     experiment: { name: 'V1', title: '', differences: [], ablatedEvery: 0, points: () => POINTS },
@@ -50,7 +50,9 @@ test('long jobs run first, equal ones once, and an error spoils only its point',
     refused: new Map([['broken', all[1]!.refused!]]),
     ablations: [],
   };
-  expect(summaryOf([result], [])).toMatch(/\| V1 \| not simulated: broken \|.*no-such-script/);
+  expect(summaryOf([result], [])).toMatch(
+    /\| V1 \| not simulated: broken \|.*is not a transaction/,
+  );
 });
 
 test('threads give the same predictions and errors', async () => {

@@ -221,7 +221,7 @@ function scenarioOf(
   return {
     seed: 1,
     warmup: '500ms',
-    duration: '2500ms',
+    duration: '1s',
     hardware: { box: machine(about, calibration) },
     hosts: { box: { hardware: 'box' } },
     postgresql: postgresql(about),
