@@ -21,9 +21,11 @@ import { formatProblem } from '../../src/scenario/problem.ts';
 import { PostgresMissing } from '../../test/helpers/real-postgres.ts';
 import { CITUS_HEADING, planCitus } from './citus/section.ts';
 import { planCloud } from './cloud/plan.ts';
-import { writeErrorRanges } from './cloud/record.ts';
+import { recorded, writeErrorRanges } from './cloud/record.ts';
+import { scored } from './cloud/score.ts';
 import { CLOUD_HEADING } from './cloud/section.ts';
 import { type Fidelity, planFidelity } from './harness.ts';
+import { withHeadlines } from './headline.ts';
 import type { Planned } from './jobs/job.ts';
 import { runJobs } from './jobs/run.ts';
 import { BadMeasurements } from './measurements.ts';
@@ -38,6 +40,7 @@ import { withTwin } from './twin/section.ts';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = resolve(ROOT, 'bench/fidelity/data');
 const REPORT = resolve(ROOT, 'reports/fidelity.md');
+const README = resolve(ROOT, 'README.md');
 const USAGE =
   'npm run fidelity -- [--data DIR] [--only V1,V5] [--defaults] [--json FILE] [--no-ablations]\n' +
   '                    [--no-twin] [--jobs N]\n' +
@@ -180,10 +183,11 @@ function planSummary({ folder, json }: Arguments, out: Outputs['out']): Planned<
   };
 }
 
-/** Writes the report and the error ranges that follow from it, and prints the report's path. */
+/** Writes the report, then the error ranges and the README's figures, and prints its path. */
 function writeReport(text: string, out: Outputs['out'] | null): void {
   writeFileSync(REPORT, text);
   writeErrorRanges();
+  writeFileSync(README, withHeadlines(readFileSync(README, 'utf8'), text, scored(recorded())));
   out?.write(`${REPORT}\n`);
 }
 

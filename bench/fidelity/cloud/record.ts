@@ -42,15 +42,6 @@ export function writeRecords(simulated: Simulated): string {
   return cloudSection(scored(simulated));
 }
 
-/** Replays both halves one after another, and returns the result of `writeRecords`. */
-export function recordCloud(onProgress: (what: string, done: number, of: number) => void): string {
-  const records = CLOUD_POINTS.map(({ name }, index) => {
-    onProgress(name, index, CLOUD_POINTS.length);
-    return [name, recordPoint(name)];
-  });
-  return writeRecords(Object.fromEntries(records));
-}
-
 /** Rewrites the module from the stored records and report. Call it after either has changed. */
 export function writeErrorRanges(): void {
   writeFileSync(MODULE, moduleText(storedErrors()));

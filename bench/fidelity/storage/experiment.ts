@@ -1,5 +1,6 @@
 /** The form of an experiment on storage architectures, and the means to simulate one. */
-import { formatProblem, loadScenario, type RunResult, simulate } from '../../../src/index.ts';
+import type { RunResult } from '../../../src/index.ts';
+import { formatProblem, loadScenario, simulate } from '../simulator.ts';
 
 /** One published ratio or shape beside its simulated counterpart. */
 export interface Comparison {

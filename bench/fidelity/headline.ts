@@ -1,0 +1,36 @@
+/** Keeps the README's table of headline figures in step with the report. */
+import type { Scored } from './cloud/score.ts';
+import { percent } from './markdown.ts';
+import { median } from './statistics.ts';
+
+/** The README's rows, each with the text that starts its row in the report's overview. */
+const FROM_OVERVIEW = [
+  ['CPU-bound throughput', /mostly CPU-bound.*\| throughput/],
+  ['Throughput with synchronous replication', /synchronous replication.*\| throughput/],
+  ['WAL per transaction', /\| WAL per transaction/],
+] as const;
+
+/** Returns `readme` with the median errors of `report` and of the held-out cloud points. */
+export function withHeadlines(readme: string, report: string, cloud: readonly Scored[]): string {
+  const heldOut = cloud.filter(({ half }) => half === 'held-out');
+  let text = withCells(readme, 'Throughput on ', {
+    2: `${heldOut.length} published pgbench runs, not fitted`,
+    3: percent(median(heldOut.map(({ ratio }) => Math.abs(ratio - 1)))),
+  });
+  for (const [label, start] of FROM_OVERVIEW) {
+    const row = new RegExp(`${start.source} \\| \\d+ \\| ([^,|]+).*? \\| ([^,|]+?)(?:,| \\|)`);
+    const [, calibrated, plain] = row.exec(report) ?? [];
+    if (calibrated && plain) text = withCells(text, label, { 3: plain, 4: calibrated });
+  }
+  return text;
+}
+
+/** Replaces cells, numbered from 1, of the row that starts with `label`, and keeps their widths. */
+function withCells(text: string, label: string, cells: Readonly<Record<number, string>>): string {
+  const changed = (cell: string, i: number) =>
+    cells[i] ? ` ${cells[i]} `.padEnd(cell.length) : cell;
+  return text
+    .split('\n')
+    .map((line) => (line.startsWith(`| ${label}`) ? line.split('|').map(changed).join('|') : line))
+    .join('\n');
+}
