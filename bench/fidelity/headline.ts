@@ -1,7 +1,6 @@
 /** Keeps the README's table of headline figures in step with the report. */
-import type { Scored } from './cloud/score.ts';
+import { heldOut, medianError, type Scored } from './cloud/score.ts';
 import { percent } from './markdown.ts';
-import { median } from './statistics.ts';
 
 /** The README's rows, each with the text that starts its row in the report's overview. */
 const FROM_OVERVIEW = [
@@ -12,10 +11,10 @@ const FROM_OVERVIEW = [
 
 /** Returns `readme` with the median errors of `report` and of the held-out cloud points. */
 export function withHeadlines(readme: string, report: string, cloud: readonly Scored[]): string {
-  const heldOut = cloud.filter(({ half }) => half === 'held-out');
+  const unfitted = heldOut(cloud);
   let text = withCells(readme, 'Throughput on ', {
-    2: `${heldOut.length} published pgbench runs, not fitted`,
-    3: percent(median(heldOut.map(({ ratio }) => Math.abs(ratio - 1)))),
+    2: `${unfitted.length} published pgbench runs, not fitted`,
+    3: percent(medianError(unfitted)),
   });
   for (const [label, start] of FROM_OVERVIEW) {
     const row = new RegExp(`${start.source} \\| \\d+ \\| ([^,|]+).*? \\| ([^,|]+?)(?:,| \\|)`);

@@ -8,7 +8,7 @@ test('the headline figures are the medians of the overview and of the held-out p
 |  | WAL per transaction | 33 | 0.7%, 59% | 0.7%, 59% |`;
   const table = (count: number, ...cells: string[]) => {
     const [cloud, a, b, c, d, e, f] = cells.map((cell) => cell.padEnd(7));
-    return `| Throughput on 2 vCPUs | ${count} published pgbench runs, not fitted | ${cloud} | none |
+    return `| Throughput on N | ${count} published pgbench runs, not fitted | ${cloud} |
 | CPU-bound throughput | PostgreSQL | ${a} | ${b} |
 | Throughput with synchronous replication | PostgreSQL | ${c} | ${d} |
 | WAL per transaction | PostgreSQL | ${e} | ${f} |`;

@@ -16,9 +16,9 @@ const METHOD = `\`npm run fidelity -- --citus\` rewrites this section alone.
 The measurements are of Citus 13.2.2 on
 PostgreSQL 15.18: a coordinator, two workers, 32 shards and one pgbench client, all on one busy
 two-core host. "With delay" adds 2.5 ms each way between the coordinator and the workers, except
-to TCP handshakes. The workers trust the coordinator. The simulation uses default CPU costs, a 0.3 ms
-fsync and one seed. The model was
-written with these measurements at hand, so they check its protocol and are not a blind prediction.
+to TCP handshakes. The workers trust the coordinator. The simulation uses default CPU costs,
+a 0.3 ms fsync and one seed. The model was written with these measurements at hand, so they check
+its protocol and are not a blind prediction.
 
 Cells show measured → simulated, and **bold** misses its target. Counts must be equal, and times
 within 15%. Figures in parentheses have no target: they mostly reflect the load on that host.

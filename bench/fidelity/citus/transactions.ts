@@ -56,7 +56,7 @@ export const TRANSACTIONS: CitusExperiment = {
   title: 'Round trips, flushes and latency per transaction',
   notes: `Round trips are the rise in median latency divided by the rise in round-trip time. The
 measured ratios (1.1, 1.2, 3.2, 4.2, 6.4, 6.1 and 6.5) read high, because idle processes wake more
-slowly, and are rounded down. Flushes are per transaction, rounded to whole numbers. With the delay, the
-UPDATE of two shards waits for a second connection, which slow start opens after 10 ms.`,
+slowly, and are rounded down. Flushes are per transaction, rounded to whole numbers. With the delay,
+the UPDATE of two shards waits for a second connection, which slow start opens after 10 ms.`,
   run: () => MEASURED.flatMap(compare),
 };
