@@ -1,6 +1,4 @@
 /** Keeps the README's table of headline figures in step with the report. */
-import { heldOut, medianError, type Scored } from './cloud/score.ts';
-import { percent } from './markdown.ts';
 
 /** The README's rows, each with the text that starts its row in the report's overview. */
 const FROM_OVERVIEW = [
@@ -9,13 +7,9 @@ const FROM_OVERVIEW = [
   ['WAL per transaction', /\| WAL per transaction/],
 ] as const;
 
-/** Returns `readme` with the median errors of `report` and of the held-out cloud points. */
-export function withHeadlines(readme: string, report: string, cloud: readonly Scored[]): string {
-  const unfitted = heldOut(cloud);
-  let text = withCells(readme, 'Throughput on ', {
-    2: `${unfitted.length} published pgbench runs, not fitted`,
-    3: percent(medianError(unfitted)),
-  });
+/** Returns `readme` with the median errors of the overview in `report`. */
+export function withHeadlines(readme: string, report: string): string {
+  let text = readme;
   for (const [label, start] of FROM_OVERVIEW) {
     const row = new RegExp(`${start.source} \\| \\d+ \\| ([^,|]+).*? \\| ([^,|]+?)(?:,| \\|)`);
     const [, calibrated, plain] = row.exec(report) ?? [];

@@ -21,8 +21,7 @@ import { formatProblem } from '../../src/scenario/problem.ts';
 import { PostgresMissing } from '../../test/helpers/real-postgres.ts';
 import { CITUS_HEADING, planCitus } from './citus/section.ts';
 import { planCloud } from './cloud/plan.ts';
-import { recorded, writeErrorRanges } from './cloud/record.ts';
-import { scored } from './cloud/score.ts';
+import { writeErrorRanges } from './cloud/record.ts';
 import { CLOUD_HEADING } from './cloud/section.ts';
 import { type Fidelity, planFidelity } from './harness.ts';
 import { withHeadlines } from './headline.ts';
@@ -187,7 +186,7 @@ function planSummary({ folder, json }: Arguments, out: Outputs['out']): Planned<
 function writeReport(text: string, out: Outputs['out'] | null): void {
   writeFileSync(REPORT, text);
   writeErrorRanges();
-  writeFileSync(README, withHeadlines(readFileSync(README, 'utf8'), text, scored(recorded())));
+  writeFileSync(README, withHeadlines(readFileSync(README, 'utf8'), text));
   out?.write(`${REPORT}\n`);
 }
 

@@ -15,9 +15,9 @@ where clients and servers shared the cores. Each experiment runs in two ways:
 - **Calibrated**: one hardware profile, derived from single-client measurements of that host (C1 to
   C3), with the Linux scheduler and pgbench's own CPU time. Points that vary by seed use ${SEEDS}.
 - **Default**: only the cores, the memory and the median disk latencies, with the default CPU costs
-  and scheduler, and clients that use no CPU. Points use one seed, or ${MOST_SEEDS} for lost commits and
-  failovers. The default costs were measured on a similar CPU. C2b is not run this way, nor are V7
-  and V8, whose results do not depend on CPU costs.
+  and scheduler, and clients that use no CPU. Points use one seed, or ${MOST_SEEDS} for lost
+  commits and failovers. The default costs were measured on a similar CPU. C2b is not run this way,
+  nor are V7 and V8, whose results do not depend on CPU costs.
 
 An error is |simulated − measured| / measured; for ratios it is the difference in points. A point is
 within its target if its error is below the target, or below twice the spread of the measurement's

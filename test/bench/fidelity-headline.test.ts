@@ -1,23 +1,18 @@
 import { expect, test } from 'vitest';
 import { withHeadlines } from '../../bench/fidelity/headline.ts';
 
-test('the headline figures are the medians of the overview and of the held-out points', () => {
+test('the headline figures are the medians of the overview', () => {
   const report = `| one server, mostly CPU-bound (V1) | throughput | 25 | 11%, 50% | 42%, 160% |
 |  | WAL per transaction | 7 | 1.5%, 27% | not run |
 | synchronous replication (V2) | throughput | 33 | 2.5%, 29% | 8.0%, 154% |
 |  | WAL per transaction | 33 | 0.7%, 59% | 0.7%, 59% |`;
-  const table = (count: number, ...cells: string[]) => {
-    const [cloud, a, b, c, d, e, f] = cells.map((cell) => cell.padEnd(7));
-    return `| Throughput on N | ${count} published pgbench runs, not fitted | ${cloud} |
-| CPU-bound throughput | PostgreSQL | ${a} | ${b} |
+  const table = (...cells: string[]) => {
+    const [a, b, c, d, e, f] = cells.map((cell) => cell.padEnd(7));
+    return `| CPU-bound throughput | PostgreSQL | ${a} | ${b} |
 | Throughput with synchronous replication | PostgreSQL | ${c} | ${d} |
 | WAL per transaction | PostgreSQL | ${e} | ${f} |`;
   };
-  const cloud = [0.7, 1.1, 2, 9].map((ratio) => ({
-    ratio,
-    half: ratio > 2 ? 'fitted' : 'held-out',
-  }));
-  expect(withHeadlines(table(1, ...Array(7).fill('0%')), report, cloud)).toBe(
-    table(3, '30%', '42%', '11%', '8.0%', '2.5%', 'not run', '1.5%'),
+  expect(withHeadlines(table(...Array(6).fill('0%')), report)).toBe(
+    table('42%', '11%', '8.0%', '2.5%', 'not run', '1.5%'),
   );
 });
