@@ -38,7 +38,8 @@ export const poolerKeys = {
     'run one instance, with its own pools, on the host of each client group; default off',
   ),
   server: oneOrMore(text).describe(
-    'the connection target behind the pooler; the hosts of a list or group are used in turn',
+    'the connection target behind the pooler, or the directory of a Unix socket on its `host`; ' +
+      'the hosts of a list or group are used in turn',
   ),
   pool_per: optional(
     word('database', 'client-group'),
@@ -74,7 +75,7 @@ export function placePooler(
   given: PoolerKeys,
 ): Omit<PoolerSpec, 'model'> {
   const path = [section, name];
-  const target = readServer(resolving, [...path, 'server'], given.server);
+  const target = readServer(resolving, [...path, 'server'], given);
   if (!given.sidecar) {
     const { zone, name: host } = resolving.hosts.placeProgram(path, given, `${section}.${name}`);
     return { name, zone, host, hosts: [host], isSidecar: false, target };
@@ -89,10 +90,11 @@ export function placePooler(
   return { name, zone, host: hosts[0] ?? '', hosts, isSidecar: true, target };
 }
 
-function readServer({ targets }: Resolving, path: Path, names: readonly string[]): ConnectTarget {
+function readServer({ targets }: Resolving, path: Path, given: PoolerKeys): ConnectTarget {
+  const { server: names, host } = given;
   return names.length === 1
-    ? targets.read(path, names[0]!)
-    : targets.libpq(path, { hosts: [...names] });
+    ? targets.read(path, names[0]!, host)
+    : targets.libpq(path, { hosts: [...names] }, host);
 }
 
 /** Returns the hosts of the client groups that name the sidecar, or else of all groups. */

@@ -13,6 +13,7 @@ import { EevdfCores } from './cores/eevdf-cores.ts';
 import { FifoCores } from './cores/fifo-cores.ts';
 import type { Pace } from './cores/pace.ts';
 import { FREE_SWITCHING, type SwitchCosts } from './cores/switch-costs.ts';
+import { WaitSpread } from './cores/wait-spread.ts';
 import type { Disk } from './disk.ts';
 import { Memory } from './memory.ts';
 
@@ -63,6 +64,8 @@ export interface HostOptions extends Place {
   readonly scheduler?: Scheduler;
   /** The DELAY_ZERO feature of `eevdf`; on by default, as in Linux. */
   readonly delayZero?: boolean;
+  /** Whether `fifo` spreads the waits of backends; off by default. */
+  readonly spreadsWaits?: boolean;
   /** The CPUs' speed and threads per core; the reference CPU by default. */
   readonly pace?: Pace;
   /** Context switch costs; none by default. */
@@ -299,7 +302,9 @@ function coresOf(sim: Simulation, options: HostOptions): Cores {
   if (scheduler === 'eevdf') {
     return new EevdfCores(sim, cores, { slice, delayZero }, switching, random());
   }
-  return new FifoCores(sim, cores, slice, switching, switching.interruption > 0 ? random() : null);
+  const interrupts = switching.interruption > 0 ? random() : null;
+  const spread = options.spreadsWaits ? new WaitSpread(sim.random(`hosts/${name}/waits`)) : null;
+  return new FifoCores(sim, cores, slice, switching, interrupts, spread);
 }
 
 /**

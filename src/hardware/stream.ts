@@ -23,6 +23,12 @@ import type { Ending, Endpoint, Packet } from './tcp.ts';
 const RTO_MAX = 120 * SECOND;
 const RETRIES = 15; // net.ipv4.tcp_retries2
 
+/**
+ * The delay of a Unix socket relative to loopback TCP. A lone client's select took 9 to 25 us less
+ * over a Unix socket (experiments C2 and C2b in bench/fidelity), of which 5 us are the backend's.
+ */
+const UNIX_DELAY = 0.5;
+
 /** A mutable packet. */
 type Moving<M> = { -readonly [Field in keyof Packet<M>]: Packet<M>[Field] };
 
@@ -35,6 +41,7 @@ export class Stream<M> implements Traffic, Probing {
   private readonly receiver: Endpoint<M>;
   /** Null within one machine, where packets are 64 KiB and never lost. */
   private readonly window: CongestionWindow | null;
+  private readonly isUnix: boolean;
   /** The time at which everything sent so far has left the network card. */
   drainedAt: Nanoseconds = 0;
   private lastArrival: Nanoseconds;
@@ -60,6 +67,7 @@ export class Stream<M> implements Traffic, Probing {
     this.reverse = network.path(receiver.host, sender.host);
     const isRemote = sender.host.machine !== receiver.host.machine;
     this.window = isRemote ? new CongestionWindow(this.path, this.reverse) : null;
+    this.isUnix = sender.options.isUnix === true || receiver.options.isUnix === true;
     this.sender = sender;
     this.receiver = receiver;
     this.lastArrival = network.sim.now;
@@ -88,7 +96,8 @@ export class Stream<M> implements Traffic, Probing {
     } else if (this.receiver.gone) this.refuse(leaves);
     else {
       this.drainedAt = leaves;
-      this.deliver(packet, leaves + path.draw());
+      const delay = path.draw();
+      this.deliver(packet, leaves + (this.isUnix ? Math.round(UNIX_DELAY * delay) : delay));
       if (!this.reverse.open) {
         this.stall(leaves);
         this.firstArrived = true;

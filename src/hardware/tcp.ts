@@ -45,6 +45,8 @@ export interface SocketOptions {
   readonly keepaliveIdle: Nanoseconds;
   readonly keepaliveInterval: Nanoseconds;
   readonly keepaliveCount: number;
+  /** Set on the client's end of a Unix socket, which joins two processes of one host. */
+  readonly isUnix?: boolean;
 }
 
 /** Linux's defaults (tcp(7)): tcp_keepalive_time, _intvl, _probes. */
@@ -54,6 +56,8 @@ export const LINUX_SOCKET: SocketOptions = {
   keepaliveInterval: 75 * SECOND,
   keepaliveCount: 9,
 };
+
+export const UNIX_SOCKET: SocketOptions = { isUnix: true, ...LINUX_SOCKET };
 
 const SYN_RETRIES = 6; // net.ipv4.tcp_syn_retries
 const SYN_LINEAR_TIMEOUTS = 4; // net.ipv4.tcp_syn_linear_timeouts, since Linux 6.5

@@ -1,7 +1,7 @@
 /**
- * CPU costs that depend on a statement's situation. The base costs in `costs.ts` describe one local
- * client on a 160 MB table; these terms are zero there. The cost of many backends on a core is in
- * `hardware/cores/switch-costs.ts`.
+ * CPU costs that depend on a statement's situation. The base costs in `costs.ts` describe one
+ * client on a Unix socket and a 160 MB table; these terms are zero there. The cost of many backends
+ * on a core is in `hardware/cores/switch-costs.ts`.
  *
  * Measured on PostgreSQL 15.18 with pgbench and the server on one Zen 4 core of a shared host: a
  * prepared SELECT by key, all pages in shared buffers, backend CPU time from /proc/PID/schedstat
@@ -22,7 +22,9 @@
  * and a large table 2.4 to 8. Cold caches multiply these terms like any other CPU time, up to
  * doubling them on a busy core. The defaults are round values from these ranges, and for TLS the
  * lower of two earlier runs (`protocol/tls.ts`). They were checked on the fitted half of
- * `bench/fidelity/cloud/`.
+ * `bench/fidelity/cloud/`. In 13 alternating rounds on a busy host, a select over loopback TCP took
+ * 1.34 times the backend time of one over a Unix socket in the median, and 1.52 times in the
+ * second-fastest rounds: 3.6 to 5.5 us on the reference host.
  */
 import { MICROSECOND, type Nanoseconds } from '../kernel/index.ts';
 import type { Statement } from './protocol/statement.ts';
@@ -32,6 +34,8 @@ import type { Server } from './server.ts';
 export interface LoadCosts {
   /** The network stack's work for a round trip with a client on another host. */
   readonly remoteMessage: Nanoseconds;
+  /** TCP's work for a round trip on the server's own host, beyond that of a Unix socket. */
+  readonly loopbackMessage: Nanoseconds;
   /** Decrypting a statement and encrypting its reply. */
   readonly tlsMessage: Nanoseconds;
   /** The CPU cache and TLB misses of finding a row in a table far larger than the CPU caches. */
@@ -41,12 +45,14 @@ export interface LoadCosts {
 /** The terms of a server whose costs name none: only TLS is charged. */
 export const NO_LOAD: LoadCosts = {
   remoteMessage: 0,
+  loopbackMessage: 0,
   tlsMessage: TLS_STATEMENT_TIME,
   largeTable: 0,
 };
 
 export const DEFAULT_LOAD: LoadCosts = {
   remoteMessage: 6 * MICROSECOND,
+  loopbackMessage: 5 * MICROSECOND,
   tlsMessage: TLS_STATEMENT_TIME,
   largeTable: 3 * MICROSECOND,
 };

@@ -7,6 +7,8 @@ import type { WireMessage } from '../postgres/protocol/statement.ts';
 export interface Target {
   readonly host: Host;
   readonly listener: () => Listener<WireMessage> | undefined;
+  /** Whether the connection uses the target's Unix socket instead of TCP. */
+  readonly isUnix?: boolean;
 }
 
 /** A name or address whose target can change. It is resolved for each connection. */

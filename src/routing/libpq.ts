@@ -18,6 +18,7 @@ import {
   LINUX_SOCKET,
   type Packet,
   type SocketOptions,
+  UNIX_SOCKET,
 } from '../hardware/tcp.ts';
 import {
   Mailbox,
@@ -108,10 +109,11 @@ export function* open(
   for (const attrs of passes) {
     for (const to of order) {
       const target = isAddress(to) ? to.lookUp(from) : to;
-      const endpoint = new Endpoint(from, inbox, options.socket);
+      const endpoint = new Endpoint(from, inbox, target?.isUnix ? UNIX_SOCKET : options.socket);
+      const tls = target?.isUnix ? null : options.tls; // libpq ignores sslmode on a Unix socket
       const timeout = connectTimeout > 0 ? connectTimeout : NEVER;
       const until = Math.min(deadline, network.sim.now + timeout);
-      const opened = yield* attempt(network, endpoint, target, until, startup, options.tls);
+      const opened = yield* attempt(network, endpoint, target, until, startup, tls);
       if ('failure' in opened) {
         last = opened;
         if (isFinal(opened.failure) || network.sim.now >= deadline) return last;
@@ -219,7 +221,7 @@ function suits(
 /** PQcancel: sends the key on a new connection, and waits until the other side closes it. */
 export function* cancel(network: Network, from: Host, { target, key }: Serving): Process {
   const inbox = new Mailbox<Packet<WireMessage>>(network.sim);
-  const endpoint = new Endpoint(from, inbox, LINUX_SOCKET);
+  const endpoint = new Endpoint(from, inbox, target.isUnix ? UNIX_SOCKET : LINUX_SOCKET);
   const result = yield* connect(network, endpoint, target.host, target.listener);
   if (typeof result === 'string') return;
   endpoint.send({ type: 'cancel', key }, CANCEL_BYTES);

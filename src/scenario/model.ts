@@ -167,7 +167,7 @@ export type Storage = NonNullable<ScenarioFile['servers'][string]['storage']>;
 
 /** The connection target of a client group or component. */
 export type ConnectTarget =
-  | { readonly kind: 'server'; readonly server: string }
+  | { readonly kind: 'server'; readonly server: string; readonly isUnix?: boolean }
   | { readonly kind: 'group'; readonly group: string; readonly servers: readonly string[] }
   | ComponentTarget
   | LibpqTarget;
@@ -177,6 +177,8 @@ export interface LibpqTarget {
   readonly kind: 'hosts';
   /** Servers and endpoints (`SECTION.NAME`), in the order that libpq tries them. */
   readonly hosts: readonly string[];
+  /** The indexes in `hosts` of the servers that are reached through their Unix socket. */
+  readonly unixSockets?: readonly number[];
   readonly target_session_attrs: string;
   readonly load_balance_hosts: 'disable' | 'random';
   /** Not a libpq parameter: models an application that iterates over the hosts itself. */

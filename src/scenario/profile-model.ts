@@ -26,6 +26,8 @@ export interface ProcessorProfile {
   readonly scheduler: Scheduler | null;
   /** `eevdf` only: a task that sleeps on the run queue accumulates no positive lag. */
   readonly delayZero: boolean;
+  /** `fifo` only: the waits of backends vary as with a run queue per core. */
+  readonly spreadsWaits: boolean;
   /** The direct cost of a context switch. */
   readonly contextSwitch: Nanoseconds | null;
   /** The fraction by which a CPU burst takes longer when the core's caches are cold. */

@@ -83,7 +83,12 @@ const writing = (flushAfter: string, seed = 1) => {
 seed: ${seed}
 duration: 760s
 warmup: 20s
-hardware: {db: {cores: 4, memory: 4GB, disk: {kind: nvme, iops: 350}}}
+hardware:
+  db:
+    cores: 4
+    memory: 4GB
+    disk: {kind: nvme, iops: 350}
+    profile: {costs: {loopback_message: 0us}, processor: {spread_waits: off}}
 hosts: {lab: {hardware: db}}
 postgresql:
   version: 13

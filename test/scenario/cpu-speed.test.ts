@@ -45,10 +45,12 @@ describe('CPU time per statement', () => {
     expect(cpuTime({ hardware: { instance: 'r6g.large', speed: 1 } })).toBeCloseTo(base, 1);
   });
 
-  test('includes the network stack only for a client on another host', () => {
-    const costs = { remote_message: '20us' };
-    expect(cpuTime({ costs })).toBe(base);
-    expect(cpuTime({ costs, isRemote: true }) - base).toBeCloseTo(20, 0);
+  test('includes the network stack for a remote client, and loopback TCP for a local one', () => {
+    const costs = { remote_message: '20us', loopback_message: '8us' };
+    const bare = cpuTime({ costs: { remote_message: '20us', loopback_message: '0us' } });
+    expect(cpuTime({ costs: { remote_message: '20us' } })).toBe(base);
+    expect(cpuTime({ costs }) - bare).toBeCloseTo(8, 0);
+    expect(cpuTime({ costs, isRemote: true }) - bare).toBeCloseTo(20, 0);
   });
 
   test('includes cache misses only on a large table', () => {

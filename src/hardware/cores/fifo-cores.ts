@@ -8,6 +8,9 @@
  * always queue: their long statements come in short bursts, which shares the cores fairly and lets
  * short statements pass, as preemption would.
  *
+ * Backends do not all wait equally long for their statements: `wait-spread.ts` moves the time at
+ * which each resumes, around the end of its burst in the shared queue.
+ *
  * Left out here, but modelled in `eevdf-cores.ts`: core affinity (other work is spread evenly, and
  * a waker is on another core in n - 1 of n cases), a core idling while tasks wait elsewhere,
  * preemption, switches between the slices of a long burst (2 us per 0.75 to 3 ms), backends keeping
@@ -27,6 +30,7 @@ import type { Cores, ProcessRole } from './cores.ts';
 import { type Pace, REFERENCE_PACE, SMT_GAIN, smtSlowdown } from './pace.ts';
 import { Interruptions, privateRefillOf, refillOf, type SwitchCosts } from './switch-costs.ts';
 import { Turn } from './turn.ts';
+import type { WaitSpread } from './wait-spread.ts';
 
 /** Fields per process. The first hold others' work at its last burst of each kind, or -1. */
 const FIELDS = 10;
@@ -53,6 +57,8 @@ export class FifoCores extends Processor implements Cores {
   private readonly costs: SwitchCosts;
   private last = new Float64Array(64 * FIELDS).fill(-1);
   private readonly interruptions: Interruptions;
+  /** Null serves backends strictly in order of arrival. */
+  private readonly spread: WaitSpread | null;
   /** The daemons' turns by process ID, and null for other processes. */
   private readonly turns: (Turn | null)[] = [];
 
@@ -62,9 +68,11 @@ export class FifoCores extends Processor implements Cores {
     slice: Nanoseconds,
     costs: SwitchCosts,
     random: Random | null = null,
+    spread: WaitSpread | null = null,
   ) {
     super(sim, cores, slice);
     this.costs = costs;
+    this.spread = spread;
     this.resizedAt = sim.now;
     this.interruptions = new Interruptions(costs, random);
   }
@@ -90,7 +98,8 @@ export class FifoCores extends Processor implements Cores {
     if (duration > this.slice) {
       const lost = this.lost(this.sim.running, duration, kind, isBackend);
       super.serve(this.interruptions.lengthen(duration + lost) + this.startsLater, group);
-    } else if (turn === null) this.sim.holdUntil(this.visit(duration, kind, isBackend));
+    } else if (isBackend && !role.standsIn) this.sim.holdUntil(this.visitAsBackend(duration, kind));
+    else if (turn === null) this.sim.holdUntil(this.visit(duration, kind, isBackend));
     else this.sim.holdUntil(this.visitInTurn(turn, duration, kind));
   }
 
@@ -128,6 +137,17 @@ export class FifoCores extends Processor implements Cores {
     this.last[FIELDS * running + OWN]! += whole - service;
     this.last[FIELDS * running + END] = end;
     return end;
+  }
+
+  /** Schedules an unsliced burst of the running backend. Returns the time at which it resumes. */
+  private visitAsBackend(duration: Nanoseconds, kind: number): Nanoseconds {
+    const { running, now } = this.sim;
+    const start = this.firstFree;
+    const end = this.visit(duration, kind, true);
+    if (start <= now || this.spread === null) return end;
+    const resumes = end + this.spread.deviation(running, start - now, end - start, this.servers);
+    this.last[FIELDS * running + END] = resumes;
+    return resumes;
   }
 
   /** The turn of the running process, or null if it has never passed a daemon's role. */

@@ -18,6 +18,8 @@ export const HOLD_TIMES = {
   lockManager: { alone: 45, contended: 2_400 },
   /** Copying one record under one of the insertion locks, and reserving its space. */
   walInsert: { alone: 200, contended: 8_200 },
+  /** Ending a transaction that has an ID: ProcArrayLock, and with it XidGenLock and pg_xact. */
+  commit: { alone: 200, contended: 5_800 },
   /** Looking up a page in shared mode: two atomic operations on the partition's lock. */
   bufferLookup: { alone: 10, contended: 280 },
   /** Adding a page to the buffer table, or removing one, in exclusive mode. */

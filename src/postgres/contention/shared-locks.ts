@@ -30,6 +30,7 @@ export class SharedLocks {
   /** Each queue stands for the busiest lock of its kind. */
   private readonly lockManager = new LockQueue();
   private readonly walInsert = new LockQueue();
+  private readonly commits = new LockQueue();
   private readonly bufferMapping = new LockQueue();
   /** The WAL record count at the last submission, and the time of that submission. */
   private records: number;
@@ -90,6 +91,11 @@ export class SharedLocks {
     this.records = records;
     this.recordsAt = this.clock.now;
     return this.walInsert.submit(work, from);
+  }
+
+  /** Ends one transaction that has written. Returns the time of completion. */
+  commit(since: Nanoseconds): number {
+    return this.commits.submit(this.holdTime(HOLD_TIMES.commit), since);
   }
 
   /**

@@ -8,6 +8,7 @@ import {
   BUFFER_MAPPING,
   CPU,
   LOCK_MANAGER,
+  PROC_ARRAY,
   WAL_INSERT,
   type WaitState,
 } from '../waits.ts';
@@ -25,6 +26,7 @@ export class StatementContention {
   private bufferMappingUntil = 0;
   private bufferContentUntil = 0;
   private walInsertUntil = 0;
+  private commitUntil = 0;
   /** Waiters that lost the row which this statement changes next, and recheck it on its page. */
   private rechecks = 0;
   private readonly relationLocks: SharedRelationLocks;
@@ -91,16 +93,21 @@ export class StatementContention {
     this.bufferMappingUntil = sharedLocks.mapBuffers(accesses, misses, this.since);
   }
 
-  /** Submits a writer's WAL records. Returns true if the caller must run `waitForLocks`. */
-  mustWait(hasWritten: boolean): boolean {
+  /**
+   * Submits a writer's WAL records, and its commit if that comes next. Returns true if the caller
+   * must run `waitForLocks`.
+   */
+  mustWait(hasWritten: boolean, commits: boolean): boolean {
     const { sharedLocks, wal, context } = this.server;
     const { now } = context.sim;
     if (hasWritten) this.walInsertUntil = sharedLocks.insertWal(wal.records, this.since);
+    if (hasWritten && commits) this.commitUntil = sharedLocks.commit(this.since);
     return (
       this.lockManagerUntil > now ||
       this.bufferMappingUntil > now ||
       this.bufferContentUntil > now ||
-      this.walInsertUntil > now
+      this.walInsertUntil > now ||
+      this.commitUntil > now
     );
   }
 
@@ -113,6 +120,7 @@ export class StatementContention {
       if (this.holdUntil(this.bufferMappingUntil, BUFFER_MAPPING)) yield;
       if (this.holdUntil(this.bufferContentUntil, BUFFER_CONTENT)) yield;
       if (this.holdUntil(this.walInsertUntil, WAL_INSERT)) yield;
+      if (this.holdUntil(this.commitUntil, PROC_ARRAY)) yield;
     } finally {
       sharedLocks.waiters--;
     }

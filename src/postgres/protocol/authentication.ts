@@ -32,8 +32,9 @@ export function* authenticate(backend: Backend) {
   const { authentication_timeout: timeout } = server.settings;
   const startsBy = sim.now + timeout;
   const { load } = server.costs;
-  if (endpoint.peer.host.machine !== server.host.machine)
-    backend.transportCost = load.remoteMessage;
+  const { peer } = endpoint;
+  if (peer.host.machine !== server.host.machine) backend.transportCost = load.remoteMessage;
+  else if (!peer.options.isUnix) backend.transportCost = load.loopbackMessage;
   let startup = (yield* nextPacket(backend, startsBy))?.message;
   while (startup?.type === 'tls') {
     if (startup.cpu > 0) {
@@ -91,5 +92,6 @@ function admit(backend: Backend, { settings, database = null }: Startup): Proof 
   if (settings) transaction.set(settings);
   transaction.settings.keepAsDefaults();
   backend.database = database;
-  return proofFor(server.hba, database, endpoint.peer.host, server.settings);
+  const { host, options } = endpoint.peer;
+  return proofFor(server.hba, database, options.isUnix ? 'local' : host, server.settings);
 }

@@ -152,7 +152,8 @@ export class Backend implements LockClient {
             if (this.sort.isPending) yield* this.sort.finish(this.wait);
             rest = this.executed(error, statement.verb);
           }
-          if (contention.mustWait(transaction.hasXid)) yield* contention.waitForLocks();
+          const commits = rest === 'commit';
+          if (contention.mustWait(transaction.hasXid, commits)) yield* contention.waitForLocks();
           meter.executed(isDelegated);
           let record = statement.commit;
           if (rest === 'commit' && transaction.notifies) {

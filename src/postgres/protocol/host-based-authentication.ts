@@ -1,7 +1,7 @@
 /**
  * pg_hba.conf: which clients may connect and how they authenticate (hba.c: check_hba; auth.c:
  * ClientAuthentication). The first matching line decides; with no match the client is rejected.
- * Addresses are host or zone names.
+ * Addresses are host or zone names. Only `local` lines match a client on a Unix socket.
  *
  * Left out: user names, wrong passwords, the latency of external services (ident, LDAP, RADIUS,
  * PAM, Kerberos) and TLS. Standbys are always admitted.
@@ -38,6 +38,8 @@ export interface HbaLine {
   /** A host or zone name; null matches all. */
   readonly from: string | null;
   readonly method: HbaMethod;
+  /** Set for a `local` line. */
+  readonly isLocal?: boolean;
 }
 
 const NO_ENTRY = fatal('28000', 'no pg_hba.conf entry for host');
@@ -50,14 +52,16 @@ const REJECTED = fatal('28000', 'pg_hba.conf rejects connection for host');
 export function proofFor(
   lines: readonly HbaLine[] | null,
   database: string | null,
-  from: { readonly name: string; readonly zone: string },
+  from: { readonly name: string; readonly zone: string } | 'local',
   { password_encryption: stored }: Pick<PostgresSettings, 'password_encryption'>,
 ): Proof | ErrorResponse {
   if (lines === null) return 'scram';
   const line = lines.find(
     (each) =>
       (each.database === null || each.database === database) &&
-      (each.from === null || each.from === from.name || each.from === from.zone),
+      (from === 'local'
+        ? each.isLocal
+        : !each.isLocal && [null, from.name, from.zone].includes(each.from)),
   );
   if (line === undefined) return NO_ENTRY;
   if (line.method === 'reject') return REJECTED;

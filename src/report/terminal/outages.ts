@@ -122,6 +122,7 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/^Lock\.relation$/, 'waiting for table locks'],
   [/^LWLock\.LockManager$/, 'locking more tables and indexes than the fast path has slots for'],
   [/^LWLock\.WALInsert$/, 'many cores queueing to insert WAL'],
+  [/^LWLock\.ProcArray$/, 'many cores queueing to commit or to take snapshots'],
   [/^LWLock\.BufferContent$/, 'queueing to change the same pages'],
   [/^LWLock\.BufferMapping$/, 'queueing to find or replace pages in shared buffers'],
   [/^IO\.(DataFileRead|Aio)/, 'reading data from disk'],

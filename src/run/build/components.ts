@@ -82,14 +82,16 @@ function connectionOptions(
   hostOf: (name: string) => Target | Address,
   libpqVersion: number,
 ): ConnectionOptions {
+  const reach = (name: string, isUnix = false) =>
+    isUnix ? { isUnix, ...hostOf(name) } : hostOf(name);
   switch (target.kind) {
     case 'server':
-      return plain([hostOf(target.server)]);
+      return plain([reach(target.server, target.isUnix)]);
     case 'group':
       return plain(target.servers.map(hostOf));
     case 'hosts':
       return {
-        targets: target.hosts.map(hostOf),
+        targets: target.hosts.map((name, i) => reach(name, target.unixSockets?.includes(i))),
         targetSessionAttrs: target.target_session_attrs as TargetSessionAttrs,
         loadBalanceHosts: target.load_balance_hosts === 'random',
         oneHostPerAttempt: target.one_host_per_attempt,

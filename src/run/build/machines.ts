@@ -95,6 +95,7 @@ function host(sim: Simulation, scenario: Scenario, name: string, index: number):
     agentFactor: profile.agentFactor,
     scheduler: profile.processor.scheduler ?? (hasThreads(scenario, name) ? 'eevdf' : 'fifo'),
     delayZero: profile.processor.delayZero,
+    spreadsWaits: profile.processor.spreadsWaits,
     switching: switchingOf(profile.processor),
   });
 }

@@ -9,6 +9,9 @@ type LibpqFile = Exclude<
   string
 >;
 
+/** Whether libpq takes a host name for the directory of a Unix socket. */
+const isSocket = (host: string) => host.startsWith('/');
+
 /** Resolves the connection targets of clients and components. */
 export class Targets {
   private readonly context: Context;
@@ -27,8 +30,12 @@ export class Targets {
     }
   }
 
-  /** Resolves one name: a server, a group, or `section.component`. */
-  read(path: Path, text: string): ConnectTarget {
+  /**
+   * Resolves one name: a server, a group, `section.component`, or a socket directory on the host
+   * `from`. `from` is null if the connecting process has no single host in the file.
+   */
+  read(path: Path, text: string, from: string | null = null): ConnectTarget {
+    if (isSocket(text)) return { kind: 'server', server: this.serverOn(path, from), isUnix: true };
     const members = this.known.groups.get(text);
     if (members !== undefined)
       return members.length === 1 && members[0] === text
@@ -43,6 +50,22 @@ export class Targets {
     else if (hint !== undefined) this.context.findings.problem(path, hint);
     else unknownName(this.context, path, text, 'a connection target', this.names());
     return { kind: 'server', server: firstPrimary(this.known.servers) };
+  }
+
+  /** Returns the server whose Unix socket a process on the host `from` connects to. */
+  private serverOn(path: Path, from: string | null): string {
+    const { servers } = this.known;
+    const names = [...servers.values()].filter(({ host }) => host === from).map(({ name }) => name);
+    if (names.length === 1) return names[0]!;
+    const first = firstPrimary(servers);
+    const why =
+      names.length > 1
+        ? `is a Unix socket, but ${names.join(' and ')} share the host ${from}; name one of ` +
+          'them to connect over TCP'
+        : "is a Unix socket, which needs a client group or pooler on a server's host; give it " +
+          `\`host: ${servers.get(first)?.host}\`, or name a server to connect over TCP`;
+    this.context.findings.problem(path, why);
+    return first;
   }
 
   /** Returns the target of a client group without `connect`. */
@@ -85,22 +108,27 @@ export class Targets {
   }
 
   /** Resolves one host of a connection string to servers or to an endpoint name. */
-  private hosts(path: Path, name: string): readonly string[] {
+  private hosts(path: Path, name: string, from: string | null): readonly string[] {
+    if (isSocket(name)) return [this.serverOn(path, from)];
     const found = this.offered.get(name);
     const offer = this.context.catalog.endpoints.find(({ kind }) => kind === found?.kind);
     return offer?.isHost ? [name] : this.servers(path, name);
   }
 
-  /** Resolves a multi-host libpq connection string. */
-  libpq(path: Path, given: LibpqFile): LibpqTarget {
+  /** Resolves a multi-host libpq connection string. `from` is as for `read`. */
+  libpq(path: Path, given: LibpqFile, from: string | null = null): LibpqTarget {
     const all = given.hosts.length === 1 && given.hosts[0] === 'all';
     const isAll = all && !this.known.groups.has('all');
-    const hosts = isAll
-      ? [...this.known.servers.keys()]
-      : given.hosts.flatMap((each, i) => this.hosts([...path, 'hosts', i], each));
+    const hosts = isAll ? [...this.known.servers.keys()] : [];
+    const unixSockets: number[] = [];
+    for (const [i, each] of isAll ? [] : given.hosts.entries()) {
+      if (isSocket(each)) unixSockets.push(hosts.length);
+      hosts.push(...this.hosts([...path, 'hosts', i], each, from));
+    }
     return {
       kind: 'hosts',
       hosts,
+      ...(unixSockets.length > 0 && { unixSockets }),
       target_session_attrs: given.target_session_attrs ?? 'any',
       load_balance_hosts: given.load_balance_hosts ?? 'disable',
       one_host_per_attempt: given.one_host_per_attempt ?? false,

@@ -7,8 +7,8 @@ import { type Context, unknownName } from './context.ts';
 const TYPES = ['host', 'hostssl', 'hostnossl', 'hostgssenc', 'hostnogssenc'];
 
 /**
- * Parses pg_hba.conf, in which addresses are scenario names. Lines for local sockets and
- * replication are skipped. Returns null, allowing all connections, if there is no text.
+ * Parses pg_hba.conf, in which addresses are scenario names. Lines for replication are skipped.
+ * Returns null, allowing all connections, if there is no text.
  */
 export function hbaOf(
   context: Context,
@@ -22,7 +22,8 @@ export function hbaOf(
   return text.split('\n').flatMap((written) => {
     const fields = written.replace(/#.*/, '').trim().split(/\s+/);
     const [type, database, user, address, method] = fields;
-    if (type === '' || type === 'local' || database === 'replication') return [];
+    if (type === '' || database === 'replication') return [];
+    if (type === 'local') return localLine(fields);
     if (!TYPES.includes(type!) || method === undefined) {
       const why = `has an invalid line "${written.trim()}"; expected: host all all ZONE md5`;
       context.findings.problem(path, why);
@@ -41,4 +42,14 @@ export function hbaOf(
     const from = isAll ? null : address!;
     return [{ database: database === 'all' ? null : database!, from, method: known }];
   });
+}
+
+/**
+ * Parses a line for Unix sockets, which has no address. `peer` needs no exchange, like `ident`. A
+ * line for a named user, usually the superuser, matches no simulated client.
+ */
+function localLine([, database, user, written]: readonly string[]): HbaLine[] {
+  const method = written === 'peer' ? 'ident' : HBA_METHODS.find((each) => each === written);
+  if (user !== 'all' || method === undefined) return [];
+  return [{ database: database === 'all' ? null : database!, from: null, method, isLocal: true }];
 }

@@ -62,6 +62,7 @@ export function resolveProfile(
       processor: {
         scheduler: processor.scheduler ?? (areTimesWarm ? 'eevdf' : null),
         delayZero: processor.delay_zero ?? true,
+        spreadsWaits: processor.spread_waits ?? true,
         contextSwitch: processor.context_switch ?? null,
         cacheRefill: processor.cache_refill ?? null,
         privateRefill: processor.private_refill ?? null,
@@ -153,6 +154,7 @@ function loadOf(given: ProfileFile, speed: number): LoadCosts {
   const isCalibrated = isOwn && given.calibration !== undefined;
   return {
     remoteMessage: costs.remote_message ?? (isOwn ? 0 : DEFAULT_LOAD.remoteMessage),
+    loopbackMessage: costs.loopback_message ?? (isOwn ? 0 : DEFAULT_LOAD.loopbackMessage),
     tlsMessage: costs.tls_message ?? (isCalibrated ? 0 : DEFAULT_LOAD.tlsMessage),
     largeTable: costs.large_table ?? (isOwn && !isCalibrated ? 0 : DEFAULT_LOAD.largeTable),
   };

@@ -72,6 +72,11 @@ const costs = section('costs', {
     `${cost("the network stack's work for a message from another host", LOAD.remoteMessage)}, ` +
       'or 0 if `message` or `statements` is given',
   ),
+  loopback_message: optional(
+    duration,
+    `${cost("TCP's work for a message from the same host", LOAD.loopbackMessage)}, ` +
+      'or 0 if `message` or `statements` is given',
+  ),
   tls_message: optional(
     duration,
     `${cost('decrypting a message and encrypting its reply', LOAD.tlsMessage)}, or 0 in a ` +
@@ -209,7 +214,8 @@ export const profile = section('a profile', {
   ),
   loopback: optional(
     duration,
-    'the one-way latency between two processes on the host; default 15us',
+    'the one-way latency between two processes on the host over TCP, and twice that of a Unix ' +
+      'socket; default 15us',
   ),
   processor: optional(
     section('processor', {
@@ -220,6 +226,11 @@ export const profile = section('a profile', {
           'fifo, or eevdf if clients on this host have `threads`',
       ),
       delay_zero: optional(flag, 'for `eevdf`: the Linux DELAY_ZERO feature; default on'),
+      spread_waits: optional(
+        flag,
+        'for `fifo`: on busy cores the waits of backends vary around their mean, as with a run ' +
+          'queue per core; off serves them in order of arrival; default on',
+      ),
       context_switch: optional(
         duration,
         cost('switching a core to another process', SWITCHING.direct),

@@ -242,8 +242,8 @@ const tls = {
 
 const libpq = section('a libpq connection', {
   hosts: oneOrMore(text).describe(
-    'the servers or addresses to try, as in a libpq connection string; `all` lists every ' +
-      'server',
+    'the servers, addresses or socket directories to try, as in a libpq connection string; ' +
+      '`all` lists every server',
   ),
   target_session_attrs: optional(word(...TARGETS), 'the kind of server to accept; default any'),
   load_balance_hosts: optional(
@@ -395,8 +395,9 @@ export const clients = section('a client group', {
   connect: optional(
     z.union([z.string(), libpq], { error: 'is not the name of a server or {hosts: [...]}' }),
     'a server, a group, haproxy.primary, haproxy.replica, dns.NAME, vip.NAME, ' +
-      'routing.NAME, a service such as cloudnative_pg.rw, or a map of libpq settings; ' +
-      'default haproxy.primary if there is an HAProxy, else the first primary',
+      'routing.NAME, a service such as cloudnative_pg.rw, a directory such as ' +
+      '/var/run/postgresql for the Unix socket of the server on `host`, or a map of libpq ' +
+      'settings; default haproxy.primary if there is an HAProxy, else the first primary',
   ),
   connection: optional(
     word('session', 'per-transaction'),

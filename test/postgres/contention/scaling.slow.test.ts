@@ -75,8 +75,9 @@ describe('the lock manager', () => {
   });
 });
 
-test('many cores wait for WAL insertion when they update scattered rows', async () => {
-  const update = 'UPDATE t SET c0 = c0 + 1 WHERE id = :id;';
+test('many cores wait for WAL insertion when a transaction updates several rows', async () => {
+  const one = '\\set id random(1, 1000000)\nUPDATE t SET c0 = c0 + 1 WHERE id = :id;\n';
+  const update = `BEGIN;\n${one.repeat(5)}END;`;
   const postgresql = { full_page_writes: 'off', shared_buffers: '1GB' };
   const many = await run(update, { ...MANY, postgresql });
   expect(many.wait('LWLock.WALInsert')).toBeGreaterThan(0.1);

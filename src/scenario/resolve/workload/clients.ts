@@ -64,7 +64,7 @@ function clientGroup(resolver: Resolver, name: string, given: ClientsFile): Clie
     think: given.think ?? null,
     every: given.every ?? null,
     run: runOf(resolver, path, given.run),
-    connect: connectOf(resolver, [...path, 'connect'], given.connect),
+    connect: connectOf(resolver, [...path, 'connect'], given),
     connection: given.connection ?? 'session',
     pool: poolOf(resolver.context, path, given, load.count),
     ...tlsOf(resolver, path, given),
@@ -195,10 +195,11 @@ function usualTransaction({ context }: Resolver, path: Path): WeightedTransactio
 function connectOf(
   { targets }: Resolver,
   path: Path,
-  given: ClientsFile['connect'],
+  { connect, host }: ClientsFile,
 ): ConnectTarget {
-  if (given === undefined) return targets.usual();
-  return typeof given === 'string' ? targets.read(path, given) : targets.libpq(path, given);
+  if (connect === undefined) return targets.usual();
+  if (typeof connect === 'string') return targets.read(path, connect, host);
+  return targets.libpq(path, connect, host);
 }
 
 function retryOf(given: ClientsFile): RetryPolicy | null {
