@@ -23,6 +23,7 @@ import { billWarnings } from '../scenario/lint/load.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
 import { resultWarning } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
+import { regionWarnings } from './billing/region-warnings.ts';
 import { refusalsOf } from './build/refusals.ts';
 import { buildWorld, type World } from './build/world.ts';
 import { confidenceOf } from './confidence.ts';
@@ -32,6 +33,7 @@ import { limitWarnings } from './limits.ts';
 import { matchField, matchWarnings, readWarnings } from './match-warnings.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
+import { rangesField } from './ranges.ts';
 import { workOf } from './run-time.ts';
 import { Transients } from './transients.ts';
 
@@ -163,10 +165,12 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
       ...limitWarnings(run, record),
       ...transients.warnings(),
       ...billWarnings(scenario, measured.bill),
+      ...regionWarnings(world.observed.charges),
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
     ]),
     ...matchField(scenario),
     ...(confidence.length > 0 ? { confidence } : {}),
+    ...rangesField(scenario, record),
     ...(writeBack.length > 0 ? { writeBack } : {}),
     work: workOf(world, scenario),
     ...(precision ? { precision } : {}),

@@ -1,28 +1,31 @@
 /** The part of reports/fidelity.md that covers the published cloud results. */
-import { MANY_VCPUS } from '../../../src/measure/error-ranges.ts';
+import { LIMITS } from '../../../src/measure/utilization/limit.ts';
 import { percent, table } from '../markdown.ts';
-import { errorRange, medianError, rankedPairs, type Scored, worstFactor } from './score.ts';
+import { rangeTables, verdict } from './range-tables.ts';
+import { medianError, nameOf, rankedPairs, type Scored, worstFactor } from './score.ts';
 
 /** The section is the last of the report, and starts with this line. */
 export const CLOUD_HEADING = '## Published cloud results\n';
 
 const METHOD = `\`npm run fidelity -- --cloud\` rewrites this section alone. It replays
-published pgbench runs (PostgreSQL 18, prepared statements) with the default costs and scheduler,
-one seed each.
+published pgbench runs with the default costs and scheduler, one seed each, and generates
+\`src/measure/published-errors.ts\`. A point that has not been recorded yet is left out.
 Alternate points of a list that was fixed beforehand form the two halves. Constants were chosen on
 the errors of the **fitted** half only. The **held-out** half is not fully independent: most of its
 points come from the same benchmarks, and its published figures were available.
 
 The sources omit parts of their set-ups, so the replay assumes the following:
 
-- The round-trip time is a lone client's published latency per statement, less 20 µs. The RDS runs
-  have no such figure and use the default.
+- The round-trip time is a lone client's published latency per statement, less 20 µs. Runs without
+  such a figure use the default.
 - A local pgbench uses 10 µs of CPU per round trip. A remote one is never the limit.
-- GCP disks are 300 GB pd-ssd volumes. The 88-thread machine is not named in its result files; it
-  is simulated with the generic CPU and two threads per core.
-- Connections are open at the start. A run covers about 50,000 statements, not the source's minutes.
-  The RDS runs start in the steady state and last 5 s; the others start with no full-page
-  images due.
+- GCP disks are 300 GB pd-ssd volumes. The sources do not name the 88-thread machine or Neon's CPUs;
+  they are simulated with the generic CPU and two threads per core.
+- Connections are open at the start. A run covers about 50,000 statements, not the source's minutes,
+  and starts with no full-page images due. Runs on managed services start in the steady state
+  instead, and cover 4,000 to 30,000 transactions.
+
+\`bench/fidelity/cloud/benchmarks.ts\` has the version, query mode, disk and settings of each.
 `;
 
 export function cloudSection(points: readonly Scored[]): string {
@@ -31,10 +34,13 @@ export function cloudSection(points: readonly Scored[]): string {
     METHOD,
     table(['Half', 'Points', 'Median error', 'Worst factor', 'Target'], halves(points)),
     ranking(points),
-    'CPU-bound results state these ranges, which cover both halves:\n',
-    table(['Hosts', 'Simulated ÷ published', 'Median error, held out'], ranges(points)),
+    rangeTables(points),
+    '### Points\n',
     table(
-      ['Benchmark', 'Machine', 'Scale', 'Clients', 'Half', 'Published tps', 'Simulated', 'Ratio'],
+      [
+        ...['Benchmark', 'Machine', 'Scale', 'Clients', 'Half', 'Regime', 'Limit'],
+        ...['Published tps', 'Simulated', 'Ratio', 'p99 ratio'],
+      ],
       points.map(rowOf),
     ),
     'Sources, all on github.com; `bench/fidelity/cloud/points.ts` has further commit IDs.',
@@ -49,7 +55,6 @@ function halves(all: readonly Scored[]): string[][] {
   return (['held-out', 'fitted'] as const).map((half) => {
     const points = all.filter((point) => point.half === half);
     const [error, factor] = [medianError(points), worstFactor(points)];
-    const verdict = (isMet: boolean) => (isMet ? 'met' : '**missed**');
     const target = `25% median: ${verdict(error <= 0.25)}; factor 2: ${verdict(factor <= 2)}`;
     const figures = [String(points.length), percent(error), factor.toFixed(2)];
     return [half, ...figures, half === 'held-out' ? target : ''];
@@ -61,7 +66,7 @@ function ranking(points: readonly Scored[]): string {
   const wrong = pairs.filter(([faster, slower]) => faster.simulated <= slower.simulated);
   const reversed = wrong.map(
     ([faster, slower]) =>
-      `- Reversed in ${faster.benchmark.title}: ${faster.machine} should beat ${slower.machine}.\n`,
+      `- Reversed in ${faster.benchmark.title}: ${nameOf(faster)} should beat ${nameOf(slower)}.\n`,
   );
   return (
     `Of the ${pairs.length} pairs of instances in one benchmark whose published results differ ` +
@@ -71,19 +76,12 @@ function ranking(points: readonly Scored[]): string {
   );
 }
 
-function ranges(points: readonly Scored[]): string[][] {
-  return (['cloud', 'many-cores'] as const).map((basis) => {
-    const { low, high, median } = errorRange(points, basis);
-    const hosts = `${basis === 'cloud' ? 'up to' : 'more than'} ${MANY_VCPUS} vCPUs`;
-    return [hosts, `${low.toFixed(2)} to ${high.toFixed(2)}`, `${Math.round(100 * median!)}%`];
-  });
-}
-
 function rowOf(point: Scored): string[] {
-  const { benchmark, machine, vcpus, scale, clients, half, tps, simulated, ratio } = point;
+  const { benchmark, scale, clients, half, regime, limit, tps, simulated, ratio, p99Ratio } = point;
   const count = (value: number) => value.toLocaleString('en-US');
   return [
-    ...[benchmark.title, typeof machine === 'string' ? machine : `${vcpus} threads`],
-    ...[count(scale), count(clients), half, count(tps), count(simulated), ratio.toFixed(2)],
+    ...[benchmark.title, nameOf(point), count(scale), count(clients), half],
+    ...[regime, limit ? LIMITS[limit] : ''],
+    ...[count(tps), count(simulated), ratio.toFixed(2), p99Ratio?.toFixed(2) ?? ''],
   ];
 }

@@ -72,6 +72,11 @@ const costs = section('costs', {
     `${cost("the network stack's work for a message from another host", LOAD.remoteMessage)}, ` +
       'or 0 if `message` or `statements` is given',
   ),
+  loopback_message: optional(
+    duration,
+    `${cost("TCP's work for a message from the same host", LOAD.loopbackMessage)}, ` +
+      'or 0 if `message` or `statements` is given',
+  ),
   tls_message: optional(
     duration,
     `${cost('decrypting a message and encrypting its reply', LOAD.tlsMessage)}, or 0 in a ` +
@@ -151,6 +156,18 @@ const costs = section('costs', {
     duration,
     cost('the additional work when a read goes to the disk', COSTS.diskRead),
   ),
+  disk_write: optional(
+    duration,
+    cost("the kernel's work to write a dirty page back to the disk", COSTS.diskWrite),
+  ),
+  remote_read: optional(
+    duration,
+    cost('requesting a page from the storage of Aurora, Neon or AlloyDB', COSTS.remoteRead),
+  ),
+  remote_record: optional(
+    duration,
+    cost('sending a WAL record to the storage of Aurora, Neon or AlloyDB', COSTS.remoteRecord),
+  ),
   page_write: optional(
     duration,
     cost("writing a page to the operating system's cache", COSTS.pageWrite),
@@ -197,7 +214,8 @@ export const profile = section('a profile', {
   ),
   loopback: optional(
     duration,
-    'the one-way latency between two processes on the host; default 15us',
+    'the one-way latency between two processes on the host over TCP, and twice that of a Unix ' +
+      'socket; default 15us',
   ),
   processor: optional(
     section('processor', {
@@ -208,6 +226,11 @@ export const profile = section('a profile', {
           'fifo, or eevdf if clients on this host have `threads`',
       ),
       delay_zero: optional(flag, 'for `eevdf`: the Linux DELAY_ZERO feature; default on'),
+      spread_waits: optional(
+        flag,
+        'for `fifo`: on busy cores the waits of backends vary around their mean, as with a run ' +
+          'queue per core; off serves them in order of arrival; default on',
+      ),
       context_switch: optional(
         duration,
         cost('switching a core to another process', SWITCHING.direct),
