@@ -102,12 +102,18 @@ export function refillOf(costs: SwitchCosts, service: Nanoseconds, others: numbe
  *     asynchronous simple-update     67    77    84    92   102   137   190   213
  *
  * Against the other work between two statements, both grow alike: quickly by 5 us, as `SELECT 1`
- * does (L1 and the TLB), then slowly by a fraction of the service time (L2 and L3).
+ * does (L1 and the TLB), then by a small fraction of the service time (L2). The last-level cache
+ * holds the memory of a few dozen backends per core and then loses it within a narrow range, which
+ * costs 2.5 times the service time. Beyond that nothing is left to lose: on a host that other
+ * work kept busy, a select took the same time with 128, 250, 500 and 1,000 backends on one core.
  */
 export function privateRefillOf(costs: SwitchCosts, service: Nanoseconds, others: number): number {
   const near = (5 * MICROSECOND * others) / (others + 22 * MICROSECOND);
-  const far = (3 * service * others) / (others + 3 * MILLISECOND);
-  return Math.round(Math.min(costs.privateRefill * (near + far), costs.mostRefill));
+  const second = (0.3 * others) / (others + 250 * MICROSECOND);
+  const fill = others / (2.8 * MILLISECOND);
+  const last = (2.5 * fill * fill) / (1 + fill * fill);
+  const refill = near + service * (second + last);
+  return Math.round(Math.min(costs.privateRefill * refill, costs.mostRefill));
 }
 
 /** The interrupts of one host, which arrive at random during CPU service. */
