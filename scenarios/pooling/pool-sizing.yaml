@@ -3,11 +3,11 @@ title: Once the server is busy, a larger pool only moves the queue into it
 lesson: |
   600 clients send transactions that need 2 ms of CPU and hold their connection for about 4 ms, so
   each connection can serve 235 per second. Two connections give 470 per second and four give 940,
-  with the server half idle: the pool is the bottleneck. Eight give 1,400, and sixteen, four per
-  core, give 1,650 with the CPU at 91 %.
+  with the server half idle: the pool is the bottleneck. Eight give 1,580, and sixteen, four per
+  core, give 1,800 with the CPU full.
 
-  A pool of 500 gives 1,750: 6 % more for thirty times the backends. The queue has moved from the
-  pooler to the server's CPUs, and the 99th percentile of latency rises from 0.36 s to 0.57 s. So
+  A pool of 500 gives 1,780: no more for thirty times the backends. The queue has moved from the
+  pooler to the server's CPUs, and the 99th percentile of latency rises from 0.34 s to 0.74 s. So
   waiting clients (`cl_waiting`) call for a larger pool only while the server has capacity left.
 seed: 128
 duration: 2s
@@ -77,7 +77,6 @@ claims:
     source: common advice
     variant: five-hundred
     expect: [throughput.tps <= base.throughput.tps, servers.main.connections.active > 400]
-    fact: The queue does move, but throughput rises a little, by 6 % for thirty times the backends
   - id: D129-busy-server
     says: If cl_waiting stays above 0, the server has capacity that a larger pool would use
     source: common advice

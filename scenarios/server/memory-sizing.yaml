@@ -7,7 +7,7 @@ lesson: |
   75 GB on 64 GB), 25 to 60 % cache the fewest distinct pages and read the most from disk.
 
   The difference is still small: a lookup takes about 10 % longer at 25 % than at 10 or 80 %, and
-  15 % longer at 40 %. With 180 MB of data, which fits in the OS cache, all sizes are equally fast.
+  nearly 20 % longer at 40 %. With 180 MB of data, which fits in memory, all sizes are as fast.
   The usual 25 % is a harmless starting point, not an optimum; what matters is whether the working
   set fits in memory at all. Larger shared buffers have other costs that are not shown here: less
   memory for sorts and connections, and more for checkpoints to write.
@@ -40,7 +40,7 @@ variants:
   ten:
     title: shared_buffers of 10 %
     set: {servers.main.postgresql.shared_buffers: 26MB}
-    expect: [latency.read.mean > 165us, latency.read.mean < 180us]
+    expect: [latency.read.mean > 175us, latency.read.mean < 190us]
   forty:
     title: shared_buffers of 40 %
     set: {servers.main.postgresql.shared_buffers: 102MB}
@@ -68,7 +68,7 @@ variants:
 
 sweep:
   servers.main.postgresql.shared_buffers: [13MB, 26MB, 64MB, 102MB, 154MB, 200MB]
-sweep_expect: [latency.read.mean < 1.2 * 172us]
+sweep_expect: [latency.read.mean < 1.2 * 182us]        # 182 us is the latency at 10 %
 
 claims:
   - id: D15
