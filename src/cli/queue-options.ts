@@ -27,7 +27,10 @@ export function addQueueOption(program: Command, io: Io & { execute: Executor })
     if (!QUEUED_COMMANDS.includes(command.name())) continue;
     let submitter: Submitter | null = null;
     command
-      .option('--queue <url>', 'simulate on the workers of this postgres:// queue; ignores --jobs')
+      .option(
+        '--queue <url>',
+        'simulate on the workers of this queue (URL or key=value); ignores --jobs',
+      )
       .hook('preAction', async () => {
         const { queue, quiet } = command.opts<{ queue?: string; quiet?: boolean }>();
         if (queue === undefined) return;
@@ -44,7 +47,7 @@ export function addWorker(program: Command, io: Io, finish: (status: ExitStatus)
     .command('worker')
     .summary('run simulations that other machines submit with --queue')
     .description('Takes simulations from a queue in a PostgreSQL database until it is stopped.')
-    .requiredOption('--queue <url>', 'the database, as postgres://USER@HOST:PORT/DATABASE')
+    .requiredOption('--queue <url>', 'the database, as a postgres:// URL or key=value pairs')
     .option(
       '--jobs <n>',
       'simulations to run in parallel (default: one per core)',

@@ -13,12 +13,16 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { isConnectionString } from './connect/connection-string.ts';
 import { whileBlocked } from './interrupt.ts';
 import { isFile, isFolder, reasonOf } from './paths.ts';
 
 /** Returns why a file cannot be written, or null. Call it before a long run rather than after. */
 export function obstacleTo(path: string): string | null {
   if (path.startsWith('--')) return `${path}: is an option; a file name is expected here`;
+  // The text is not repeated, since it may contain a password.
+  if (/^[a-z][\w+.-]+:\/\//i.test(path) || isConnectionString(path))
+    return 'the output is a URL or a connection string; give a file name';
   if (isFolder(path)) return `${path}: is a folder`;
   if (isFile(dirname(path))) return `${path}: part of the path is not a folder`;
   try {

@@ -24,6 +24,13 @@ function importFolder(files) {
   return importTexts({}, { files: readSources(work.path(folder)) });
 }
 
+test.each([
+  { 'up/1_a.sql': 'a', 'up/2_b.sql': 'b', 'down/1_a.sql': 'x', 'down/2_b.sql': 'y' },
+  { 'deploy/a.sql': 'a', 'deploy/b.sql': 'b', 'revert/a.sql': 'x', 'verify/a.sql': 'y' },
+])('subfolders that undo or verify migrations are not applied: %j', async (files) => {
+  expect(tablesOf(await importFolder(files))).toBe('ab');
+});
+
 describe('a folder of migrations', () => {
   const goose = (name) => `-- +goose Up\n${table(name)}\n-- +goose Down\nDROP TABLE ${name};`;
   const dbmate = (name) =>

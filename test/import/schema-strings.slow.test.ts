@@ -49,3 +49,18 @@ test('a schema loses its strings, and behaves the same in Postgres', async () =>
   expect(await behaviorOf(imported.schema)).toEqual(original);
   await server.close();
 }, 60_000);
+
+test.each([
+  `'SELECT 1 FROM jobs WHERE id = ' || hashtext('zq')`,
+  `format('SELECT %I FROM jobs WHERE id = %s', 'id', hashtext(lower('zq')))`,
+  `format('SELECT %I FROM jobs WHERE code = ', 'id') || quote_literal('zq')`,
+  `'SELECT 1 FROM jobs WHERE code = ' || quote_nullable(code || 'zq')`,
+])('an argument of a function is not the text of dynamic SQL: %s', async (command) => {
+  const { schema } = await importTexts({
+    'schema.sql': `CREATE TABLE jobs (id int PRIMARY KEY, code text);
+      CREATE FUNCTION run(code text) RETURNS void LANGUAGE plpgsql
+      AS $$ BEGIN EXECUTE ${command}; END $$;`,
+  });
+  expect(schema).toContain('FROM jobs WHERE');
+  expect(schema).not.toContain('zq');
+});

@@ -3,6 +3,7 @@ import { Draft } from '../../src/import/draft.ts';
 import { completeServers } from '../../src/import/servers.ts';
 import { completeSettings } from '../../src/import/settings.ts';
 import { completeTopology } from '../../src/import/topology/cluster.ts';
+import { versionOfImage } from '../../src/import/topology/containers.ts';
 import { TOPOLOGY_READERS } from '../../src/import/topology/readers.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
@@ -260,4 +261,12 @@ test.each([
   'query,calls\n"select 1\nscope: x",1\n',
 ])('%j is left to other readers', (text) => {
   expect(readerOf(text)).toBeUndefined();
+});
+
+test.each([
+  ['example/cloudnative-vectors:15-v0.3.0', 15],
+  ['registry.example.org/cnpg-search:17.2', 17],
+  ['example/cloudnative-vectors:v0.3.0', null],
+])('the image %s has the version %s', (image, version) => {
+  expect(versionOfImage(image)).toBe(version);
 });

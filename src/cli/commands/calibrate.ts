@@ -31,7 +31,7 @@ export function addCalibrate(program: Command, io: Io, finish: (status: ExitStat
       'Puts load on a server in a scratch schema, which it then removes. Writes a hardware ' +
         'profile, and checks it against runs that it was not fitted to.',
     )
-    .argument('<url>', 'the primary, as postgres://USER@HOST:PORT/DATABASE')
+    .argument('<url>', 'the primary, as postgres://USER@HOST:PORT/DATABASE or key=value pairs')
     .option('-o, --output <file>', 'the profile (default: stdout)')
     .option('--force', 'replace the output file if it exists')
     .option('-y, --yes', 'do not ask before putting load on the server')

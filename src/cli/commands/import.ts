@@ -18,11 +18,12 @@ export interface ImportOptions extends GivenHardware {
 }
 
 const EXAMPLES = `
-A source is a postgres:// URL or a file, recognized by its content: a plain-format pg_dump or
-migrations, pg_stat_statements or pg_settings as CSV or JSON, postgresql.conf, patroni.yml,
-pgbouncer.ini, haproxy.cfg, a CloudNativePG manifest, or docker-compose.yml. - is standard input.
-A folder is read as migrations. A server is only read,
-and passwords and column values are never written.
+A source is a connection string (a postgres:// URL or key=value pairs), a folder of migrations, or
+a file, recognized by its content: a plain-format pg_dump, pg_stat_statements or pg_settings as CSV,
+JSON or psql's output, postgresql.conf, patroni.yml, pgbouncer.ini, haproxy.cfg, docker-compose.yml,
+a manifest of the CloudNativePG, Zalando or Crunchy operator, or the JSON of the AWS CLI or
+Terraform. - is standard input. A server is only read, and passwords and column values are never
+written.
 
 Examples:
   $ pgherd import postgres://monitor@localhost/shop -o shop.yaml
@@ -38,7 +39,7 @@ export function addImport(program: Command, io: Io, finish: (status: ExitStatus)
       'Writes a scenario from the system that you run today, reports what was mapped, guessed ' +
         "and ignored, fits it to the server's measurements, and compares the two.",
     )
-    .argument('<source...>', 'files, and the postgres:// URLs of a primary and its standbys')
+    .argument('<source...>', 'files, and the connection strings of a primary and its standbys')
     .option('-o, --output <file>', 'the scenario, with NAME.schema.sql beside it (default: stdout)')
     .option('--force', 'replace the output files if they exist')
     .option('--top <n>', 'import at most this many statements, by execution time', count, 50)

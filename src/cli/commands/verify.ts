@@ -19,7 +19,8 @@ export interface VerifyOptions {
 
 const VERIFY_EXAMPLES = `
 Without a source, the scenario is compared with its own \`measured\` section. A source is the
-postgres:// URL of a primary, with those of its standbys, or an export of pg_stat_statements.
+connection string (a postgres:// URL or key=value pairs) of a primary, with those of its standbys,
+or an export of pg_stat_statements.
 
 Examples:
   $ pgherd verify shop.yaml

@@ -58,6 +58,8 @@ export function checkWith(
     const texts = (areGuesses: boolean) =>
       coded.filter((each) => isGuess(each) === areGuesses).map(({ text }) => text);
     const { slow, idle } = comparedWithServer(trial);
+    if (isCut && result && samplesOf(result.statements).size === 0)
+      slow.push(...unfinished(run.run?.scenario.measured?.statements ?? new Map(), seconds));
     const cut = `the load is slow to simulate, so the trial was cut to ${formatSeconds(seconds)}`;
     const warnings = [
       ...(isCut ? [`${cut}; check the row counts and indexes with \`pgherd explain\``] : []),
@@ -100,6 +102,19 @@ function comparedWithServer({ run, result }: Trial): { slow: string[]; idle: str
     }
   }
   return { slow, idle };
+}
+
+/** Names the statements that the server ends far sooner than a trial in which none has ended. */
+export function unfinished(
+  measured: ReadonlyMap<string, { readonly executionTime?: number | null; readonly rate: number }>,
+  seconds: number,
+): string[] {
+  return [...measured].flatMap(([name, { executionTime: time, rate }]) => {
+    if (!time || rate * seconds < 1 || seconds < FAR_SLOWER.factor * time) return [];
+    const times = `${formatSeconds(seconds)} in the model, and takes ${formatSeconds(time)}`;
+    const fix = 'check workload.statistics of its tables';
+    return [`${name} did not end in ${times} on the server; ${fix}`];
+  });
 }
 
 /** Warns about transactions that often fail in a trial run, or else about a rate that it missed. */

@@ -12,6 +12,9 @@ import { clausesOf, contentOf, DEFINING, quotedLike, wordsOf } from './tokens.ts
 const STARTS_DEFINITION = new RegExp(`^\\s*${DEFINING.source}`, 'i');
 /** The end of `SET app.name TO`, whose value need not be quoted. */
 const CUSTOM_SETTING = /\bset (?:local |session )?(?:\w+(?: \. \w+)+|"[^"]+\.[^"]+") (?:=|to)$/;
+/** Functions whose arguments end up in their result as they are, or as names. */
+const BUILDS_TEXT =
+  /^(?:format|concat\w*|\w*replace|coalesce|quote_ident|lower|upper|string_agg|array_\w+|unnest)$/;
 
 /** Cleans the draft's schema in place, from whichever source it came. */
 export function cleanSchema({ workload: { schema }, notes }: Draft): void {
@@ -80,7 +83,7 @@ class Cleaner {
       const isBody = words.startsWith('do ') ? previous !== 'language' : previous === 'as';
       const isQuery = /\bexecute /.test(words) && /^\s*(?:select|with)\s/i.test(content);
       if (role === 'value' && (STARTS_DEFINITION.test(content) || isQuery))
-        dynamic ??= { isQuoted: false, hasLiterals: false };
+        dynamic ??= { isQuoted: false, hasLiterals: false, start: at };
       let edited = content;
       if (language !== null && /^(?:c|internal)$/.test(language)) continue;
       if (language !== null && isBody) {
@@ -125,13 +128,29 @@ interface DynamicSql {
   isQuoted: boolean;
   /** The text so far has a place for format() to put a string. */
   hasLiterals: boolean;
+  /** The index of the command's first string in its clause. */
+  readonly start: number;
 }
 
 /** Whether a string after the start of dynamic SQL is more of its text, rather than a value. */
-function isCode({ hasLiterals }: DynamicSql, clause: readonly SqlToken[], at: number): boolean {
+function isCode(dynamic: DynamicSql, clause: readonly SqlToken[], at: number): boolean {
+  const { hasLiterals, start } = dynamic;
   const before = wordsOf(clause.slice(0, at));
-  if (/\busing\b|quote_(?:literal|nullable) \($/.test(before)) return false;
+  const calls = openCalls(clause.slice(start, at));
+  if (/\busing\b/.test(before) || !calls.every((name) => BUILDS_TEXT.test(name))) return false;
   return !hasLiterals || (/' \|\|$/.test(before) && !before.includes(','));
+}
+
+/** The names of the functions whose arguments begin in `tokens` and do not end there. */
+function openCalls(tokens: readonly SqlToken[]): string[] {
+  const open: (string | null)[] = [];
+  for (const [index, { text }] of tokens.entries()) {
+    const name = tokens[index - 1]?.text.toLowerCase() ?? '';
+    const isCall = /^(?!(?:execute|when|then|else)$)["\w]/.test(name);
+    if (text === '(') open.push(isCall ? name : null);
+    else if (text === ')') open.pop();
+  }
+  return open.filter((name) => name !== null);
 }
 
 /** The language of a function or DO block; null for any other clause. */

@@ -28,6 +28,8 @@ const OTHER_DATABASE = new RegExp(
     '|cockroach(?:db)?|clickhouse)[\\\\/.]',
   'i',
 );
+/** Subfolders of scripts that undo or test migrations, as Sqitch has them. */
+const NOT_APPLIED = /(?:^|[\\/])(?:down|undo|rollbacks?|revert|verify)[\\/]/i;
 const PLACEHOLDER = /(?<!\$)\$\{([\w:.-]+)\}/g;
 
 /** Whether a file is read as a migration whatever it contains, even nothing. */
@@ -95,14 +97,19 @@ function ordered(name: string, all: readonly SourceFile[], notes: Notes): Series
   return { name, files: applied.map(({ file }) => file), tool };
 }
 
-/** Leaves out programs, and the variants for other database systems. */
+/** Leaves out programs, folders of down migrations, and the variants for other databases. */
 function applicable(name: string, all: readonly SourceFile[], notes: Notes): SourceFile[] {
   const own = all.filter((file) => !OTHER_DATABASE.test(shortName(file)));
   if (own.length < all.length) {
     notes.ignored(name, `${counted(all.length - own.length, 'file')} for other database systems`);
   }
   const programs = own.filter((file) => !SQL_FILE.test(file.name));
-  const files = own.filter((file) => SQL_FILE.test(file.name));
+  const scripts = own.filter((file) => SQL_FILE.test(file.name));
+  const files = scripts.filter((file) => !NOT_APPLIED.test(shortName(file)));
+  if (files.length < scripts.length) {
+    const skipped = counted(scripts.length - files.length, 'file');
+    notes.ignored(name, `${skipped} in folders that undo or verify migrations`);
+  }
   if (files.length === 0) {
     const fix = 'apply the migrations to a database, and import the output of pg_dump -s';
     throw new ImportError(name, `has no .sql files for PostgreSQL; ${fix}`);

@@ -17,7 +17,7 @@ export function versionOfImage(image: string): number | null {
   const match =
     /(?:^|-)pg(\d\d)/.exec(tag) ??
     /^(?:spilo|postgresql)-(?:cdp-)?(\d\d)/.exec(name) ??
-    (/postg/.test(name) ? /^(9|\d\d)(?!\d)/.exec(tag) : null);
+    (/postg|cloudnative|cnpg/.test(name) ? /^(9|\d\d)(?!\d)/.exec(tag) : null);
   return match === null ? null : Number(match[1]);
 }
 
