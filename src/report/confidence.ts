@@ -89,7 +89,10 @@ function errorText(error: ErrorRange): string {
     return `${source}, simulated throughput was ${range}${typical}.`;
   }
   const runs = points ? counted(points, 'published pgbench run') : 'published pgbench runs';
-  return `Judging by ${runs}${setting}, simulated throughput is ${range}${typical}.`;
+  return (
+    `Judging by ${runs}${setting}, simulated throughput is ${range} in nine of ten such ` +
+    `runs${typical}.`
+  );
 }
 
 /** Joins the first few names, and counts the rest. */

@@ -89,8 +89,8 @@ export function closeCallNotes(calls: readonly CloseCall[], runs: readonly Range
     margin === null
       ? `No published measurement says whether these really differ in ${FIGURES[figure]}: ` +
         `${listed(pairs)}.`
-      : `Closer in ${FIGURES[figure]} than the model can tell: ${listed(pairs)}. It takes ` +
-        `${gapText(margin)} to rank ${CHANGES[change]}.`,
+      : `Closer in ${FIGURES[figure]} than the model can tell: ${listed(pairs)}. Ranking ` +
+        `${CHANGES[change]} takes a difference of ${gapText(margin)}.`,
   );
 }
 

@@ -171,10 +171,13 @@ function groupFactor({ busy, sessions, isOpenLoop }: GroupLoad, offered: number,
   return share >= SATURATED ? 1 / ratio : 1 / (1 - share + share * ratio);
 }
 
-/** Whether arrivals may outrun the real server, so that their latency has no upper bound. */
+/**
+ * Whether arrivals may saturate the real server, so that their latency has no upper bound. Queueing
+ * outgrows any fixed factor before a device is fully used, so `SATURATED` is the threshold.
+ */
 function maySaturate(metrics: Metrics, { high }: ErrorRange): boolean {
   const open = groupLoads(metrics).filter(({ isOpenLoop }) => isOpenLoop);
-  return open.some(({ name }) => throughputFactor(metrics, high, name) < 1);
+  return open.some(({ name }) => throughputFactor(metrics, high / SATURATED, name) < 1);
 }
 
 /** Returns the longest downtime that a fault caused, in seconds. */

@@ -141,6 +141,17 @@ describe('an open loop', () => {
       { metric: 'latency.p99', low: 0.0114, high: null },
     ]);
   });
+
+  it('has no bound that queueing on a slower server would exceed', () => {
+    const { scenario } = loaded('slo=[latency.p99 < 1s]');
+    for (const cpu of [0.2, 0.4, 0.5, 0.55, 0.6, 0.63]) {
+      const ranges = rangesOf({ isOpen: true, busy: 0.1, cpu }, scenario);
+      const { value, high } = figureOf(ranges, 'latency.p99');
+      // In M/M/1, every percentile is proportional to service time / (1 - utilization).
+      const slower = (value * HIGH * (1 - cpu)) / (1 - cpu * HIGH);
+      expect(high ?? Number.POSITIVE_INFINITY).toBeGreaterThan(slower);
+    }
+  });
 });
 
 describe('two designs', () => {
