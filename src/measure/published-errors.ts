@@ -3,20 +3,20 @@ import type { PublishedErrors } from './regimes.ts';
 
 export const PUBLISHED_ERRORS: PublishedErrors = {
   throughput: {
-    'remote-client': { points: 12, median: 0.19, low: 0.4, high: 2.3 },
-    'local-client': { points: 1, median: null, low: 0.5, high: 2.16 },
-    'many-cores': { points: 10, median: 0.43, low: 0.41, high: 3.03 },
-    'large-data': { points: 1, median: 0.05, low: 0.35, high: 3.12 },
-    'separated-storage': { points: 0, median: null, low: 0.5, high: 2.16 },
+    'remote-client': { points: 12, median: 0.14, low: 0.46, high: 2.14 },
+    'local-client': { points: 4, median: 0.1, low: 0.47, high: 1.73 },
+    'many-cores': { points: 12, median: 0.37, low: 0.46, high: 2.57 },
+    'large-data': { points: 13, median: 0.09, low: 0.84, high: 1.56 },
+    'separated-storage': { points: 9, median: 0.26, low: 0.51, high: 1.77 },
   },
-  tail: null,
+  tail: { points: 31, median: 0.39, low: 0.2, high: 4.57 },
   margins: {
-    'remote-client': { setting: null, hardware: 1.74, regime: 1.91 },
-    'local-client': { setting: null, hardware: 1.74, regime: 1.9 },
-    'many-cores': { setting: 3.31, hardware: 3.31, regime: 3.31 },
-    'large-data': { setting: null, hardware: 1.74, regime: 1.74 },
-    'separated-storage': { setting: null, hardware: 1.74, regime: 1.74 },
+    'remote-client': { setting: 1.31, hardware: 1.63, regime: 1.63 },
+    'local-client': { setting: 1.28, hardware: 1.47, regime: 1.58 },
+    'many-cores': { setting: 2.38, hardware: 2.38, regime: 2.38 },
+    'large-data': { setting: 1.41, hardware: 1.41, regime: 1.62 },
+    'separated-storage': { setting: 1.3, hardware: 1.5, regime: 1.72 },
   },
-  tailMargin: null,
-  profile: { median: 0.1, worst: 0.57 },
+  tailMargin: 3.08,
+  profile: { median: 0.13, worst: 0.55 },
 };
