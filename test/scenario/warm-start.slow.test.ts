@@ -20,8 +20,8 @@ function load(text) {
 }
 
 /** Returns the last server's buffer misses and storage reads per transaction in an interval. */
-function misses(scenario, from, to) {
-  const { sim, observed } = buildWorld(scenario, 1);
+function misses(scenario, from, to, seed = 1) {
+  const { sim, observed } = buildWorld(scenario, seed);
   const { pool, reads } = observed.instances.at(-1).server.storage;
   const totalsAt = (seconds) => {
     sim.run(seconds * SECOND);
@@ -64,8 +64,10 @@ workload:
 
   test('hashed popular keys cause as many disk reads as later in the same run', () => {
     const scenario = load(lookUps('1 + abs(hash(random_zipfian(1, 600000, 1.2))) % 600000'));
-    const [first, late] = [misses(scenario, 0, 2), misses(scenario, 14, 18)];
-    expect(Math.abs(first.storage / late.storage - 1)).toBeLessThan(0.2);
+    // One seed has too few reads for this bound.
+    const reads = (from, to) =>
+      [1, 2, 3, 4].reduce((sum, seed) => sum + misses(scenario, from, to, seed).storage, 0);
+    expect(Math.abs(reads(0, 2) / reads(14, 18) - 1)).toBeLessThan(0.2);
   });
 
   const postgres = planningServer();

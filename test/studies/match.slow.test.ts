@@ -99,6 +99,9 @@ describe('the error range', () => {
 });
 
 describe('run', () => {
+  /** The slow CPU takes a second to open the connections, which must not count in the SLO. */
+  const CONNECTED = { warmup: '1500ms', duration: '3s' };
+
   test.each([
     ['good', measured(1.05), []],
     ['fair', measured(1.3), ['inexact-match']],
@@ -107,7 +110,7 @@ describe('run', () => {
     ['good', measured(1, { other_databases: '10%' }), ['other-databases']],
     ['good', measured(1, { instance: undefined }), ['assumed-value']],
   ])('states a match that is %s (case %#)', async (verdict, section, codes) => {
-    const { status, out, page, json } = await pgherd('run', scenario(section));
+    const { status, out, page, json } = await pgherd('run', scenario(section, CONNECTED));
     for (const text of [out, page]) expect(text).toContain(`Match with the server: ${verdict}`);
     expect(json.runs[0].match === null ? 'unknown' : json.runs[0].match.verdict).toBe(verdict);
     expect(codesOf(json.runs[0])).toEqual(codes);
@@ -118,7 +121,7 @@ describe('run', () => {
     const plain = await pgherd('run', scenario(undefined));
     expect(plain.json.runs[0]).not.toHaveProperty('match');
     expect(codesOf(plain.json.runs[0])).toEqual([]);
-    const imported = `# Written by \`pgherd import\`.\n${scenario(undefined)}`;
+    const imported = `# Written by \`pgherd import\`.\n${scenario(undefined, CONNECTED)}`;
     const [ran, found] = [await pgherd('run', imported), await capacity(imported)];
     expect(codesOf(ran.json.runs[0])).toEqual(['unverified']);
     expect(codesOf(found.json.variants[0])).toContain('unverified');
