@@ -69,6 +69,7 @@ const TAKING_TURNS = [
   'data size on host B',
   'fast estimate on a schema',
   'mean loss of a network cut',
+  'fidelity in threads',
 ] as const;
 
 /** Whether this run includes the named test. */

@@ -85,7 +85,9 @@ describe('insert rate by table size', () => {
   test('random keys: the rate keeps falling once the index outgrows memory', () => {
     const rates = random.map(({ rate }) => rate);
     expect(rates[0]! / ordered[0]!.rate).toBeGreaterThan(0.75);
-    expect(rates).toEqual([...rates].sort((a, b) => b - a));
+    // The two smallest indexes fit in shared buffers.
+    expect(rates[1]! / rates[0]!).toBeCloseTo(1, 2);
+    expect(rates.slice(1)).toEqual(rates.slice(1).sort((a, b) => b - a));
     expect(rates.at(-1)! / rates[0]!).toBeLessThan(0.1);
   });
 
