@@ -32,7 +32,7 @@ function folderFor(page) {
 
 /** The approximate seconds of CPU time that each page's commands take. */
 const SECONDS = { tutorial: 70, architects: 60, teachers: 45, 'property-tests': 50 };
-const PAGES = sampleOf(Object.keys(SECONDS), 2, (page) => SECONDS[page]);
+const PAGES = sampleOf(Object.keys(SECONDS), 4, (page) => SECONDS[page]);
 
 describe.each(PAGES)('docs/%s.md', (name) => {
   const page = `docs/${name}.md`;

@@ -1,5 +1,5 @@
 /**
- * The most expensive tests run a sample of their cases, which keeps CI within 25 minutes on two
+ * The most expensive tests run a sample of their cases, which keeps CI within 35 minutes on two
  * slow cores. The sample follows from the commit, so every case has its turn. `EXHAUSTIVE=1`, which
  * `npm run test:all` sets, runs every case.
  */
@@ -70,6 +70,7 @@ const TAKING_TURNS = [
   'fast estimate on a schema',
   'mean loss of a network cut',
   'fidelity in threads',
+  'fsyncs of a checkpoint',
 ] as const;
 
 /** Whether this run includes the named test. */

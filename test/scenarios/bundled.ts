@@ -63,10 +63,10 @@ function expectRecorded(run: Run, hash: string, claims: RunResult['claims']): vo
 }
 
 /** A scenario that takes at most this many seconds is in every sample. */
-const CHEAP = 3;
+const CHEAP = 2;
 const EXPENSIVE = [...runTimes(FOLDER)].filter(([, seconds]) => seconds > CHEAP);
 /** A scenario is sampled whole, because its variants and points are compared with each other. */
-const SAMPLED = new Map(sampleOf(EXPENSIVE, 5, ([, seconds]) => seconds));
+const SAMPLED = new Map(sampleOf(EXPENSIVE, 12, ([, seconds]) => seconds));
 
 function isSelected({ run }: Bundled): boolean {
   const { name } = run.scenario;
