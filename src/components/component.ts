@@ -77,7 +77,7 @@ export interface Component<
   /** Returns warnings about valid but probably unintended configurations. */
   lint?(scenario: Scenario, file: ScenarioFile): WarningFinding[];
   /** Returns the reasons why the scenario cannot be run. */
-  refusals?(scenario: Scenario): Finding[];
+  refusals?(scenario: Scenario, destinationOf: Site['destinationOf']): Finding[];
   /** Set if the component becomes part of the servers, and so is built before the others. */
   readonly extendsServers?: true;
   /** Creates and starts the component's models. */
@@ -129,6 +129,12 @@ export interface Endpoint {
   readonly definedAt?: Path;
   /** The target to which writes are passed on, and the key that names it. */
   readonly next?: { readonly target: ConnectTarget; readonly path: Path };
+  /** The servers and endpoints to which it passes reads, if these do not follow `next`. */
+  readonly reads?: readonly string[];
+  /** Set if it chooses among servers, also when `reads` or `next` names only one. */
+  readonly balances?: true;
+  /** Set if the transactions of one client connection may use different server connections. */
+  readonly multiplexes?: boolean;
   /** Set if a fault changes `next` during the run. */
   readonly isRepointed?: boolean;
   /** The first primary of the only cluster that it leads to, if the file names one. */
@@ -141,6 +147,16 @@ export interface Endpoint {
   readonly deadConnections?: Cause | undefined;
   /** For a proxy: why its clients take time to reconnect, to a new primary or to the same one. */
   readonly reconnectCauses?: { readonly failover: Cause; readonly restart: Cause };
+}
+
+/** Where the reads that are sent to a server or an endpoint end up. */
+export interface Destination {
+  /** Always the same server, whichever server is primary, or any of several. */
+  readonly kind: 'server' | 'primary' | 'balanced';
+  /** The servers that it leads to at the start. */
+  readonly servers: readonly string[];
+  /** The endpoint that may move one connection between servers; absent if there is none. */
+  readonly switchedBy?: string | undefined;
 }
 
 /** Connections from one server, daemon, endpoint or client group (`clients.NAME`) to others. */
@@ -158,6 +174,10 @@ export interface Site extends ServerContext {
   readonly cluster: Cluster;
   /** The endpoints through which any client group writes. */
   readonly usedEndpoints: ReadonlySet<string>;
+  /** The endpoints through which the routes of client groups read. */
+  readonly readEndpoints: ReadonlySet<string>;
+  /** Returns where the reads sent to a server, or to the endpoint `SECTION.NAME`, end up. */
+  destinationOf(name: string): Destination;
   /**
    * Returns the options for connecting to servers or to an endpoint that is a host. Call it when a
    * connection is needed, not during `build`: the other component may be built later.

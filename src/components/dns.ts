@@ -91,12 +91,13 @@ export const dns: Component<
       [...scenario.dns].map(([name, spec]) => [
         name,
         spec.readers
-          ? { definedAt: ['dns', name] }
+          ? { definedAt: ['dns', name], reads: spec.readers, balances: true }
           : {
               definedAt: ['dns', name],
               cluster: spec.cluster,
               routingCause: routingCause(name, spec),
               leavesConnections: true,
+              ...(spec.target !== null && { reads: [spec.target] }),
             },
       ]),
   },

@@ -2,8 +2,9 @@
 
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
 import type { Finding, Path } from '../scenario/problem.ts';
+import { firstPrimary } from '../scenario/resolve/servers.ts';
 import { COMPONENTS } from './catalog.ts';
-import type { Endpoint, Endpoints } from './component.ts';
+import type { Destination, Endpoint, Endpoints } from './component.ts';
 import { MANAGERS } from './managers/catalog.ts';
 
 /** The endpoint declarations of all HA managers and components. */
@@ -37,13 +38,59 @@ export function endpointsUsed(
   scenario: Scenario,
   targets: readonly ConnectTarget[],
 ): ReadonlySet<string> {
+  return withFollowing(endpointsOf(scenario), targets.flatMap(namesIn));
+}
+
+/** Returns the names of the endpoints that the routes among the targets send reads through. */
+export function endpointsRead(
+  scenario: Scenario,
+  targets: readonly ConnectTarget[],
+): ReadonlySet<string> {
   const endpoints = endpointsOf(scenario);
-  const names = new Set(targets.flatMap(namesIn));
+  const reads = targets.flatMap(namesIn).flatMap((name) => endpoints.get(name)?.reads ?? []);
+  return withFollowing(endpoints, reads);
+}
+
+/** Returns the names, and those of all endpoints that they lead to by `next`. */
+function withFollowing(endpoints: ReadonlyMap<string, Endpoint>, first: readonly string[]) {
+  const names = new Set(first);
   for (const name of names) {
     const next = endpoints.get(name)?.next;
     if (next !== undefined) for (const each of namesIn(next.target)) names.add(each);
   }
   return names;
+}
+
+/** Returns where the reads sent to a server, or to the endpoint `SECTION.NAME`, end up. */
+export function destinationOf(scenario: Scenario, name: string): Destination {
+  const endpoints = endpointsOf(scenario);
+  const follow = (name: string, passed: readonly string[]): Destination => {
+    if (scenario.servers.has(name)) return { kind: 'server', servers: [name] };
+    const endpoint = endpoints.get(name) ?? {};
+    const { reads, next, multiplexes, routingCause, isRepointed } = endpoint;
+    const cluster = endpoint.cluster ?? firstPrimary(scenario.servers);
+    if (routingCause && !reads) return { kind: 'primary', servers: [cluster] };
+    const names = reads ?? (next ? hostsIn(next.target) : []);
+    const behind = passed.includes(name) ? [] : names.map((n) => follow(n, [...passed, name]));
+    const [only, second] = behind;
+    const isFixed = !isRepointed && !endpoint.balances && second === undefined;
+    if (only && isFixed && only.kind !== 'balanced') return only;
+    const standbys = [...scenario.servers.values()]
+      .filter(({ primary, standbyOf }) => primary === cluster && standbyOf !== null)
+      .map((server) => server.name);
+    return {
+      kind: 'balanced',
+      servers: only ? behind.flatMap(({ servers }) => servers) : standbys,
+      switchedBy: multiplexes ? name : behind.find((each) => each.switchedBy)?.switchedBy,
+    };
+  };
+  return follow(name, []);
+}
+
+/** Returns the servers and endpoints that a target names. */
+function hostsIn(target: ConnectTarget): readonly string[] {
+  if (target.kind === 'server') return [target.server];
+  return target.kind === 'group' ? target.servers : namesIn(target);
 }
 
 /** Returns the target of each client group. */
@@ -58,7 +105,8 @@ export function unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Find
     ...COMPONENTS.flatMap((each) => each.connectsTo?.(run) ?? []),
     ...[...endpointsOf(run).values()].flatMap(({ next }) => next?.target ?? []),
   ]);
-  const used = new Set(targets.flatMap(namesIn));
+  const reads = runs.flatMap((run) => [...endpointsOf(run).values()].flatMap((e) => e.reads ?? []));
+  const used = new Set([...targets.flatMap(namesIn), ...reads]);
   const byKey = new Map<string, { path: Path; names: string[] }>();
   for (const [name, { definedAt: path }] of endpointsOf(base)) {
     if (path === undefined) continue;

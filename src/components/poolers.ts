@@ -100,8 +100,13 @@ function readServer({ targets }: Resolving, path: Path, given: PoolerKeys): Conn
 /** Returns the hosts of the client groups that name the sidecar, or else of all groups. */
 function sidecarHosts({ context, hosts }: Resolving, endpoint: string): string[] {
   const all = Object.values(context.file.workload.clients ?? {});
-  const naming = all.filter(({ connect }) =>
-    typeof connect === 'object' ? connect.hosts.includes(endpoint) : connect === endpoint,
+  const routes = Object.entries(context.file.routing ?? {})
+    .filter(([, { writes, reads }]) => writes === endpoint || reads?.includes(endpoint))
+    .map(([name]) => `routing.${name}`);
+  const naming = all.filter(({ connect = '' }) =>
+    typeof connect === 'object'
+      ? connect.hosts.includes(endpoint)
+      : connect === endpoint || routes.includes(connect),
   );
   const names = (naming.length > 0 ? naming : all).map(
     ({ host, zone }) => host ?? freeHostName('clients', zone ?? hosts.zone([], undefined)),
@@ -121,9 +126,10 @@ export function poolerDaemons(kind: 'pgbouncer' | 'odyssey', specs: PoolerSpecs)
   });
 }
 
-export function describePooler(section: string, { name, target }: PoolerSpec): Endpoint {
+export function describePooler(section: string, { name, target, model }: PoolerSpec): Endpoint {
   const definedAt = [section, name];
-  return { definedAt, next: { target, path: [...definedAt, 'server'] } };
+  const multiplexes = model.mode !== 'session';
+  return { definedAt, multiplexes, next: { target, path: [...definedAt, 'server'] } };
 }
 
 /** Warns that client groups with session settings do not share a pool with the others. */
@@ -154,7 +160,8 @@ export function poolerRefusals(section: string, specs: PoolerSpecs, scenario: Sc
     return 'pool' in target ? [`${target.kind}.${target.pool}`] : [];
   };
   const connects = JSON.stringify([...scenario.workload.clients.values()].map((c) => c.connect));
-  const isAnyUsed = scenario.haproxy?.poolers.size || connects.includes(section);
+  const isAnyUsed =
+    scenario.haproxy?.poolers.size || scenario.routing.size || connects.includes(section);
   return [...specs.values()].flatMap(({ name, target }) => {
     const reached = new Set(behind(target));
     for (const each of reached) {
@@ -200,7 +207,7 @@ export function buildPoolers(
     };
     for (const { pool, host } of instancesOf(spec)) {
       const pooler = startOn(site.hosts.get(host)!, `${section}.${pool}`);
-      if (site.usedEndpoints.has(name)) pooler.beginInService();
+      if (site.usedEndpoints.has(name) || site.readEndpoints.has(name)) pooler.beginInService();
       built.daemons.set(`${section}.${pool}`, killable(pooler));
     }
     const local = (from: Host) =>

@@ -1,15 +1,16 @@
 /** Read/write splitting in the application. */
 
 import { z } from 'zod';
+import type { Host } from '../hardware/host.ts';
 import { type Nanoseconds, NEVER } from '../kernel/time.ts';
+import { isAddress } from '../routing/address.ts';
 import { type ReadReplica, ReadRouter } from '../routing/read-routing.ts';
 import type { Resolving } from '../scenario/catalog.ts';
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
-import { type Finding, withCode } from '../scenario/problem.ts';
+import { type Finding, type Path, withCode } from '../scenario/problem.ts';
 import { firstPrimary } from '../scenario/resolve/servers.ts';
 import {
   duration,
-  name,
   named,
   oneOrMore,
   optional,
@@ -35,7 +36,11 @@ const schema = named(
       text,
       'the connection target for transactions that write; default the first primary',
     ),
-    reads: optional(oneOrMore(name), 'the servers for read-only transactions; default all servers'),
+    reads: optional(
+      oneOrMore(text),
+      'the servers, or endpoints such as pgbouncer.NAME and haproxy.replica, for read-only ' +
+        'transactions; default all servers',
+    ),
     balance: optional(
       word('random', 'round-robin', 'nearest', 'least-lag'),
       'how a server is chosen for a read; default random',
@@ -59,8 +64,10 @@ const sections = {
 export interface Route {
   readonly name: string;
   readonly writes: ConnectTarget;
-  /** Servers, in file order. */
+  /** The names of servers and endpoints, in file order. */
   readonly reads: readonly string[];
+  /** The target of each of `reads`. */
+  readonly readTargets: readonly ConnectTarget[];
   readonly balance: 'random' | 'round-robin' | 'nearest' | 'least-lag';
   readonly readYourWrites:
     | { readonly kind: 'none' }
@@ -91,12 +98,15 @@ export const readRouting: Component<
     target: (route) => ({ kind: 'routing', route }),
     nameOf: ({ route }) => route,
     describe: ({ routing }) =>
-      [...routing].map(([name, { writes }]) => {
+      [...routing].map(([name, { writes, reads }]) => {
         const definedAt = ['routing', name];
-        return [name, { definedAt, next: { target: writes, path: [...definedAt, 'writes'] } }];
+        const next = { target: writes, path: [...definedAt, 'writes'] };
+        return [name, { definedAt, next, reads }];
       }),
   },
   lint: (scenario) => withCode('ignored-key', ignoredPreferences(scenario)),
+  refusals: ({ routing }, destinationOf) =>
+    [...routing.values()].flatMap((route) => refusalsOf(route, destinationOf)),
   build: (site, { routing }) => ({
     drivers: new Map(
       [...routing].map(([name, route]) => [`routing.${name}`, driverOf(site, route)]),
@@ -104,26 +114,69 @@ export const readRouting: Component<
   }),
 };
 
-function resolveRoutes({
-  context,
-  servers: { servers },
-  hosts,
-  targets,
-}: Resolving): ReadonlyMap<string, Route> {
+function resolveRoutes(resolving: Resolving): ReadonlyMap<string, Route> {
+  const { context, hosts, targets } = resolving;
+  const { servers } = resolving.servers;
   return resolveEach(context.file.routing, (name, given): Route => {
     const path = ['routing', name];
     const { read_your_writes: rule = 'none' } = given;
     checkPlacement(hosts, path, given);
+    const reads = (given.reads ?? [...servers.keys()]).flatMap((each, i) =>
+      resolveReads(resolving, [...path, 'reads', i], each),
+    );
     return {
       name,
       writes: targets.read([...path, 'writes'], given.writes ?? firstPrimary(servers)),
-      reads: targets.allServers([...path, 'reads'], given.reads ?? [...servers.keys()]),
+      reads: reads.map(([each]) => each),
+      readTargets: reads.map(([, target]) => target),
       balance: given.balance ?? 'random',
       readYourWrites:
         typeof rule === 'object' ? { kind: 'window', window: rule.window } : { kind: rule },
       maxLag: given.max_lag ?? null,
     };
   });
+}
+
+/** Resolves one entry of `reads` to the name and target of each server or endpoint in it. */
+function resolveReads(
+  { context, targets }: Resolving,
+  path: Path,
+  given: string,
+): [string, ConnectTarget][] {
+  const target = targets.read(path, given);
+  if (target.kind === 'server') return [[target.server, target]];
+  if (target.kind === 'group') {
+    return target.servers.map((server) => [server, { kind: 'server', server }]);
+  }
+  if (context.catalog.endpoints.find(({ kind }) => kind === target.kind)?.isHost) {
+    return [[given, target]];
+  }
+  const why = 'is part of the application and accepts no connections; name a server or a proxy';
+  context.findings.problem(path, why);
+  return [];
+}
+
+/** Refuses the options that need to know which server is behind an endpoint of `reads`. */
+function refusalsOf(route: Route, destinationOf: Site['destinationOf']): Finding[] {
+  const findings: Finding[] = [];
+  const refuse = (key: string, why: string) =>
+    findings.push({ path: ['routing', route.name, key], why });
+  const balanced = route.reads.find((each) => destinationOf(each).kind === 'balanced');
+  if (balanced !== undefined) {
+    const why =
+      `needs the lag of the server that a read reaches, but ${balanced} chooses that server; ` +
+      'list the standbys, or one pooler for each, under `reads`';
+    if (route.maxLag !== null) refuse('max_lag', why);
+    if (route.balance === 'least-lag') refuse('balance', why);
+  }
+  const [switcher] = route.reads.flatMap((each) => destinationOf(each).switchedBy ?? []);
+  if (route.readYourWrites.kind === 'lsn' && switcher !== undefined) {
+    const why =
+      `cannot be \`lsn\`, because ${switcher} may send the check and the read to different ` +
+      'servers; use {window}, session pooling, or one pooler for each standby';
+    refuse('read_your_writes', why);
+  }
+  return findings;
 }
 
 /** Warns about each `read_preference` of a transaction that a group runs without a route. */
@@ -139,23 +192,38 @@ function ignoredPreferences({ workload: { transactions, clients } }: Scenario): 
   });
 }
 
-function driverOf(site: Site, { writes, reads, balance, readYourWrites, maxLag }: Route): Driver {
-  const { sim, network, cluster } = site;
+function driverOf(site: Site, route: Route): Driver {
+  const { sim, cluster } = site;
+  const { writes, reads, readTargets, balance, readYourWrites, maxLag } = route;
+  const destinations = reads.map((each) => site.destinationOf(each));
   return ({ name, settings, database, loginTimeout }, host) => {
-    const replicas = reads.map((each): ReadReplica => {
-      const instance = cluster.instances.get(each)!;
-      const there = network.path(host, instance.server.host).meanDelay;
-      const back = network.path(instance.server.host, host).meanDelay;
+    const replicas = destinations.map(({ kind, servers }, i): ReadReplica => {
+      const instances = servers.map((each) => cluster.instances.get(each)!);
       const connection = {
-        ...site.connectionTo({ kind: 'server', server: each }),
+        user: name,
+        ...site.connectionTo(readTargets[i]!),
         loginTimeout: loginTimeout || NEVER,
         settings,
         database,
       };
-      return { connection, distance: there + back, lag: () => instance.reportedLag };
+      const first = connection.targets[0]!;
+      const via = isAddress(first) ? host : first.host;
+      const onward = instances.map(({ server }) => roundTrip(site, via, server.host));
+      const meanOnward = onward.reduce((sum, each) => sum + each / onward.length, 0);
+      return {
+        connection,
+        distance: roundTrip(site, host, via) + meanOnward,
+        lag: kind === 'server' ? () => instances[0]!.reportedLag : () => 0,
+        isBalanced: kind !== 'server',
+      };
     });
     const options = { replicas, balance, readYourWrites, maxLag };
     const router = new ReadRouter(sim, sim.random(`clients/${name}/routing`), options);
     return { connection: site.connectionTo(writes), router };
   };
+}
+
+/** Returns the mean round trip between two hosts; 0 from a host to itself. */
+function roundTrip({ network }: Site, from: Host, to: Host): Nanoseconds {
+  return from === to ? 0 : network.path(from, to).meanDelay + network.path(to, from).meanDelay;
 }

@@ -267,6 +267,8 @@ export interface ObservedAddress {
 }
 
 export interface ObservedGroup {
+  /** The total time for which shared pools have lent connections, by the index of their target. */
+  readonly lentTimes: readonly Nanoseconds[];
   readonly options: Pick<
     ClientGroupOptions,
     | 'name'

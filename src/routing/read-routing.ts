@@ -9,6 +9,9 @@
  * and stops once it has succeeded. All clients of a group share one view of the replicas, refreshed
  * every second from pg_stat_replication. Left out: the cost of that refresh, and a query for the
  * commit LSN, which here arrives with the reply to COMMIT.
+ *
+ * A replica may be an endpoint, such as a pooler. If the endpoint balances over several servers,
+ * their lag is unknown, and a successful LSN check holds only for the connection that made it.
  */
 import type { Nanoseconds, Random } from '../kernel/index.ts';
 import { SECOND } from '../kernel/index.ts';
@@ -31,6 +34,8 @@ export interface ReadReplica {
   readonly distance: Nanoseconds;
   /** replay_lag as seen on the upstream; infinite if the replica is not streaming. */
   readonly lag: () => Nanoseconds;
+  /** Whether different connections to this target may reach different servers. */
+  readonly isBalanced?: boolean;
 }
 
 export interface RouteOptions {
@@ -73,7 +78,12 @@ export class ReadRouter {
     return 1 + chosen[chosen.length === 1 ? 0 : this.random.integer(0, chosen.length - 1)]!;
   }
 
-  /** Excludes a replica that has refused a connection. */
+  /** Whether different connections to the target with this index may reach different servers. */
+  isBalanced(place: number): boolean {
+    return place !== WRITES && this.options.replicas[place - 1]!.isBalanced === true;
+  }
+
+  /** Excludes a replica that has refused a connection, or whose pooler has rejected a request. */
   failed(place: number): void {
     if (place === WRITES) return;
     this.backAt[place - 1] = this.clock.now + RECHECK;

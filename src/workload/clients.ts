@@ -30,7 +30,7 @@ import { QueuePool } from './queue-pool.ts';
 import type { Retrying } from './retry.ts';
 import type { Script } from './script.ts';
 import { Session } from './session.ts';
-import { Borrower, type SharedPool } from './shared-pool.ts';
+import { Borrower, type SharedPool, type SharedPoolOptions } from './shared-pool.ts';
 import { ClientThread } from './thread.ts';
 
 export interface ClientGroupOptions {
@@ -87,12 +87,32 @@ export interface Arrival {
   readonly script: Script;
 }
 
+/**
+ * Returns how the group's pools are shared; null if they are not. With a route and no preset, each
+ * session has pools of one connection, so that reconnecting to one target does not block the rest.
+ */
+function sharingOf({ pool, router, sessions }: ClientGroupOptions): SharedPoolOptions | null {
+  if (!pool || pool.shared || !router) return pool?.shared ?? null;
+  return {
+    preset: 'hikaricp',
+    instances: sessions,
+    limit: 1,
+    kept: 1,
+    isLifo: true,
+    pingsFirst: false,
+    idleTimeout: 0,
+  };
+}
+
 export class ClientGroup {
   readonly options: ClientGroupOptions;
   readonly context: WorkloadContext;
   readonly sessions: Session[] = [];
   readonly threads: ClientThread[] = [];
-  private readonly pools: SharedPool[] = [];
+  /** The total time for which shared pools have lent connections, by the index of their target. */
+  readonly lentTimes: Nanoseconds[];
+  /** By application instance, then by the index of their target. */
+  private readonly pools: SharedPool[][] = [];
   private readonly random: Random;
   private readonly totalWeight: number;
   private readonly waiting = new Queue<Arrival>();
@@ -107,9 +127,13 @@ export class ClientGroup {
       this.threads.push(new ClientThread(context.sim, options.host.cpu, options.threads!));
     }
     for (const thread of this.threads) thread.start();
-    const shared = options.pool?.shared;
+    const shared = sharingOf(options);
+    this.lentTimes = new Array<number>(1 + (options.router?.options.replicas.length ?? 0)).fill(0);
     const Pool = shared?.preset === 'sqlalchemy' ? QueuePool : HikariPool;
-    for (let i = 0; i < (shared?.instances ?? 0); i++) this.pools.push(new Pool(this, i));
+    for (let instance = 0; shared && instance < shared.instances; instance++) {
+      const poolFor = (target: number) => new Pool(this, shared, { instance, target });
+      this.pools.push([...this.lentTimes.keys()].map(poolFor));
+    }
     for (let i = 0; i < options.sessions; i++) this.sessions.push(new Session(this, i));
     for (const session of this.sessions) context.sim.spawn(session.run());
     const { rate, schedule } = options;
@@ -126,7 +150,8 @@ export class ClientGroup {
   poolOf(index: number, connections: Connections, random: Random): SessionPool | null {
     const { pool, starts } = this.options;
     if (!pool) return null;
-    if (pool.shared) return new Borrower(this.pools[index % this.pools.length]!, connections, pool);
+    const { pools } = this;
+    if (pools.length > 0) return new Borrower(this, pools[index % pools.length]!, connections);
     return new PoolEntry(this.context.sim, connections, pool, random, starts === 0);
   }
 

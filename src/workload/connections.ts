@@ -23,6 +23,8 @@ interface Connection {
   failed: number;
   endpoint: Endpoint<WireMessage> | null;
   serving: Serving | null;
+  /** The replay position last reported on this connection; 0 if there is none. */
+  replayed: Lsn;
 }
 
 const TERMINATE: WireMessage = { type: 'terminate' };
@@ -31,8 +33,6 @@ const TERMINATE: WireMessage = { type: 'terminate' };
 export const SUCCESS = '';
 
 export class Connections {
-  /** The replay position that the active server last reported. */
-  replayed: Lsn = 0;
   /** Whether a proxy rejected the last request without passing it on to a server. */
   wasUnsent = false;
   private inbox: Mailbox<Packet<WireMessage>>;
@@ -53,13 +53,24 @@ export class Connections {
     const { tls } = options.connection;
     const others = replicas.map(({ connection }) => (tls ? { ...connection, tls } : connection));
     const all = [options.connection, ...others];
-    this.all = all.map((each) => ({ options: each, failed: 0, endpoint: null, serving: null }));
+    this.all = all.map((each) => ({
+      options: each,
+      failed: 0,
+      endpoint: null,
+      serving: null,
+      replayed: 0,
+    }));
     this.used = this.all[0]!;
   }
 
   /** Whether the active connection is open. */
   get isOpen(): boolean {
     return this.used.endpoint !== null;
+  }
+
+  /** The replay position last reported on the active connection; 0 if there is none. */
+  get replayed(): Lsn {
+    return this.used.replayed;
   }
 
   use(place: number): void {
@@ -88,8 +99,11 @@ export class Connections {
     const opened = yield* open(network, this.options.host, inbox, options, random, onReady);
     if ('failure' in opened) {
       used.failed++;
+      // A pool connects in the background, where no transaction sees the failure.
+      if (this.options.pool) this.excludeFromReads();
       return opened.failure;
     }
+    used.replayed = 0;
     used.endpoint = opened;
     return null;
   }
@@ -125,10 +139,12 @@ export class Connections {
       }
       this.cancelsAt = this.closesAt = NEVER;
       if (message?.type === 'complete') {
-        this.replayed = message.replayed ?? this.replayed;
+        if (message.replayed !== undefined) this.used.replayed = message.replayed;
         return SUCCESS;
       }
       this.wasUnsent = message?.type === 'error' && message.isUnsent === true;
+      // A pooler accepts connections although its server is down, and then rejects each request.
+      if (this.wasUnsent) this.excludeFromReads();
       if (message?.type !== 'error' || message.fatal) this.lose();
       return message?.type === 'error' ? message.sqlstate : `08006 ${ending}`;
     }
@@ -146,6 +162,11 @@ export class Connections {
       sim.spawn(cancel(network, this.options.host, this.used.serving!));
     }
     return null;
+  }
+
+  /** Makes the route, if there is one, avoid the target of the active connection for a while. */
+  private excludeFromReads(): void {
+    this.options.router?.failed(this.all.indexOf(this.used));
   }
 
   private lose(): void {

@@ -11,7 +11,7 @@ import type { ClientGroup } from './clients.ts';
 import type { Connections } from './connections.ts';
 import { failureIndex } from './events.ts';
 import { FIRST_PAUSE, LONGEST_PAUSE, PoolEntry, type Working } from './pool.ts';
-import { SharedPool, type Slot } from './shared-pool.ts';
+import { type PoolId, SharedPool, type SharedPoolOptions, type Slot } from './shared-pool.ts';
 
 interface HikariSlot extends Slot {
   readonly entry: PoolEntry;
@@ -24,8 +24,8 @@ interface HikariSlot extends Slot {
 }
 
 export class HikariPool extends SharedPool<HikariSlot> {
-  constructor(group: ClientGroup, instance: number) {
-    super(group, instance);
+  constructor(group: ClientGroup, shared: SharedPoolOptions, id: PoolId) {
+    super(group, shared, id);
     while (this.size < this.shared.kept) this.addSlot().isHeld = true;
   }
 

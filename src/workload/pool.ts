@@ -41,8 +41,11 @@ export interface SessionPool {
   readonly needsCare: boolean;
   readonly dueAt: Nanoseconds;
   keep?(): Working<string | null>;
-  /** Borrows a connection; the timeout counts from `since`. Returns the failure, or null. */
-  borrow(since: Nanoseconds): Working<string | null>;
+  /**
+   * Borrows a connection to the route's target with the index `target`, or without a route to the
+   * only target, 0. The timeout counts from `since`. Returns the failure, or null.
+   */
+  borrow(since: Nanoseconds, target: number): Working<string | null>;
   returned(): void;
 }
 

@@ -238,14 +238,14 @@ export class Session {
   }
 
   /** Borrows a pooled connection. On timeout, fails the transaction and returns false. */
-  private *borrow(arrival: Arrival) {
+  private *borrow(arrival: Arrival, target: number) {
     const { sim, events } = this.group.context;
     const { think, pool, index, rate, reconnect } = this.group.options;
     const had = this.pool!.opened;
     // A retry has its own timeout.
     const since = arrival === this.borrowedFor ? sim.now : arrival.at;
     this.borrowedFor = arrival;
-    const why = yield* this.pool!.borrow(pool!.shared ? since : arrival.at);
+    const why = yield* this.pool!.borrow(pool!.shared ? since : arrival.at, target);
     const timedOut = why !== null && sim.now - since >= pool!.connectionTimeout;
     events.borrowed.emit(index, sim.now - since, timedOut ? 1 : 0);
     if (this.pool!.opened > had) events.connected.emit(this.number);
@@ -260,23 +260,32 @@ export class Session {
 
   /** Chooses a server and connects if needed. Returns false if the transaction failed. */
   private *reach(arrival: Arrival) {
-    if (this.pool !== null) return yield* this.borrow(arrival);
-    const { connections, ownWrites } = this;
+    const { connections, ownWrites, pool } = this;
     const { router } = this.group.options;
-    if (!router) return yield* this.connect(arrival);
+    if (!router) return yield* pool ? this.borrow(arrival, WRITES) : this.connect(arrival);
     const { now } = this.group.context.sim;
     const { writes, readPreference } = arrival.script;
     const isFixed = readPreference
       ? readPreference === 'primary'
       : writes || ownWrites.isPinned(now);
     const place = isFixed ? WRITES : router.read();
-    connections.use(place);
-    if (!connections.isOpen && !(yield* this.connect(arrival))) {
-      router.failed(place);
-      return false;
+    if (pool !== null) {
+      if (!(yield* this.borrow(arrival, place))) return false;
+    } else {
+      connections.use(place);
+      if (!connections.isOpen && !(yield* this.connect(arrival))) {
+        router.failed(place);
+        return false;
+      }
     }
+    // Behind a balancer, only an answer on this very connection describes its server.
+    if (router.isBalanced(place)) ownWrites.recordReplay(place, connections.replayed);
     if (readPreference || !ownWrites.isUnsure(place) || (yield* this.hasReplayed(place)))
       return true;
+    if (pool !== null) {
+      pool.returned();
+      return yield* this.borrow(arrival, WRITES);
+    }
     connections.use(WRITES);
     return connections.isOpen || (yield* this.connect(arrival));
   }

@@ -1,7 +1,8 @@
 /**
  * The pool of one application instance, whose connections its threads (sessions) borrow for one
  * transaction at a time. Waiting threads are served in order. `hikari-pool.ts` and `queue-pool.ts`
- * decide how connections are opened, tested and closed.
+ * decide how connections are opened, tested and closed. With a route, an instance has one pool for
+ * writes and one for each target of reads.
  */
 import {
   type Nanoseconds,
@@ -12,6 +13,7 @@ import {
   type Simulation,
 } from '../kernel/index.ts';
 import { Queue } from '../kernel/queue.ts';
+import { WRITES } from '../routing/read-routing.ts';
 import type { ClientGroup } from './clients.ts';
 import { Connections } from './connections.ts';
 import { POOL_TIMEOUT, type PoolOptions, type SessionPool, type Working } from './pool.ts';
@@ -29,6 +31,13 @@ export interface SharedPoolOptions {
   readonly pingsFirst: boolean;
   /** 0 keeps idle connections. */
   readonly idleTimeout: Nanoseconds;
+}
+
+/** Identifies one of a group's pools. */
+export interface PoolId {
+  readonly instance: number;
+  /** The index of the pool's target in the route; `WRITES` without a route. */
+  readonly target: number;
 }
 
 /** A place for one connection, which may be closed. */
@@ -54,15 +63,18 @@ export abstract class SharedPool<S extends Slot = Slot> {
   protected readonly idle: S[] = [];
   /** The number of slots, idle or not. */
   protected size = 0;
+  private readonly target: number;
   private readonly waiters = new Queue<Waiter<S>>();
 
-  constructor(group: ClientGroup, instance: number) {
+  constructor(group: ClientGroup, shared: SharedPoolOptions, { instance, target }: PoolId) {
     const { name, pool, firstSession, ends } = group.options;
     this.sim = group.context.sim;
     this.group = group;
     this.options = pool!;
-    this.shared = pool!.shared!;
-    this.random = this.sim.random(`clients/${name}/pool/${instance}`);
+    this.shared = shared;
+    this.target = target;
+    const side = target === WRITES ? '' : `/reads/${target}`;
+    this.random = this.sim.random(`clients/${name}/pool/${instance}${side}`);
     this.session = firstSession + instance;
     if (ends < NEVER) this.sim.spawn(this.closeAt(ends));
   }
@@ -89,7 +101,9 @@ export abstract class SharedPool<S extends Slot = Slot> {
 
   protected addSlot(): S {
     this.size++;
-    return this.newSlot(new Connections(this.group.context, this.group.options, this.random));
+    const connections = new Connections(this.group.context, this.group.options, this.random);
+    connections.use(this.target);
+    return this.newSlot(connections);
   }
 
   protected removeSlot(slot: S): void {
@@ -116,40 +130,46 @@ export abstract class SharedPool<S extends Slot = Slot> {
   }
 }
 
-/** One session's access to a shared pool. The pool does its own maintenance. */
+/** One session's access to its instance's pools, which do their own maintenance. */
 export class Borrower implements SessionPool {
   readonly opened = 0;
   readonly needsCare = false;
   readonly dueAt = NEVER;
-  private readonly pool: SharedPool;
+  private readonly group: ClientGroup;
+  /** By the index of their target. */
+  private readonly pools: readonly SharedPool[];
   private readonly connections: Connections;
-  private readonly timeout: Nanoseconds;
   private slot: Slot | null = null;
+  private target = WRITES;
+  private borrowedAt: Nanoseconds = 0;
 
-  constructor(pool: SharedPool, connections: Connections, { connectionTimeout }: PoolOptions) {
-    this.pool = pool;
+  constructor(group: ClientGroup, pools: readonly SharedPool[], connections: Connections) {
+    this.group = group;
+    this.pools = pools;
     this.connections = connections;
-    this.timeout = connectionTimeout;
   }
 
-  *borrow(since: Nanoseconds): Working<string | null> {
-    const { pool } = this;
-    const slot = yield* pool.acquire(since + this.timeout);
+  *borrow(since: Nanoseconds, target: number): Working<string | null> {
+    const pool = this.pools[target]!;
+    const slot = yield* pool.acquire(since + this.group.options.pool!.connectionTimeout);
     if (slot === null) return POOL_TIMEOUT;
     const why = yield* pool.prepare(slot, since);
     if (why !== null) pool.release(slot, false);
     else {
       this.slot = slot;
+      this.target = target;
+      this.borrowedAt = this.group.context.sim.now;
       this.connections.exchange(slot.connections);
     }
     return why;
   }
 
   returned(): void {
-    const { slot } = this;
+    const { slot, group, target } = this;
     if (slot === null) return; // a cache answered the whole transaction
     this.slot = null;
+    group.lentTimes[target]! += group.context.sim.now - this.borrowedAt;
     this.connections.exchange(slot.connections);
-    this.pool.release(slot, true);
+    this.pools[target]!.release(slot, true);
   }
 }

@@ -231,6 +231,7 @@ export class Stage {
     const group = (name: string, index: number, firstSession: number, sessions: number) => ({
       options: { name, index, firstSession, sessions, rate, connectionPerTransaction: false, mix },
       queueLength: 0,
+      lentTimes: [0],
     });
     this.groups = [group('app', 0, 0, 4), group('batch', 1, 4, 2)];
     this.observed = {

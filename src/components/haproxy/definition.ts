@@ -349,7 +349,7 @@ function frontends({ settings, poolers, poolerList }: HaproxySpec): [FrontendNam
   };
   return [
     ['primary', primary],
-    ['replica', { definedAt: ['haproxy'], deadConnections, ...next }],
+    ['replica', { definedAt: ['haproxy'], balances: true, deadConnections, ...next }],
   ];
 }
 

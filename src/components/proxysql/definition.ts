@@ -49,7 +49,15 @@ export const proxysql: Component<
     target: (name) => ({ kind: 'proxysql', name }),
     nameOf: ({ name }) => name,
     describe: (scenario) =>
-      [...scenario.proxysql].map(([name, spec]) => [name, endpoint(name, spec)]),
+      [...scenario.proxysql].map(([name, spec]) => [
+        name,
+        {
+          reads: [...spec.hostgroups.values()].flat(),
+          multiplexes: true,
+          balances: true,
+          ...endpoint(name, spec),
+        },
+      ]),
   },
   daemons: (fields) =>
     [...fields.proxysql.values()].flatMap((spec) =>
@@ -102,7 +110,11 @@ function refusals(scenario: Scenario): Finding[] {
     const isListed = [...scenario.workload.clients.values()].some(
       ({ connect }) => connect.kind === 'hosts' && connect.hosts.includes(`proxysql.${name}`),
     );
-    if (!isSidecar || (processes.length > 0 && !isListed)) return [];
+    const isRouted = [...scenario.routing.values()].some(
+      ({ writes, reads }) =>
+        reads.includes(`proxysql.${name}`) || (writes.kind === 'proxysql' && writes.name === name),
+    );
+    if (!isSidecar || (processes.length > 0 && !isListed && !isRouted)) return [];
     const why = `the clients of a sidecar must have exactly \`connect: proxysql.${name}\``;
     return [{ path: ['proxysql', name, 'sidecar'], why }];
   });

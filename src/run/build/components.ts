@@ -2,7 +2,7 @@
 
 import { COMPONENTS } from '../../components/catalog.ts';
 import type { Built, Driver, Sheet, Site } from '../../components/component.ts';
-import { namesIn } from '../../components/endpoints.ts';
+import { destinationOf, namesIn } from '../../components/endpoints.ts';
 import { targetOf } from '../../components/helpers.ts';
 import { LINUX_SOCKET, type SocketOptions } from '../../hardware/tcp.ts';
 import { SECOND } from '../../kernel/time.ts';
@@ -23,7 +23,10 @@ export interface BuiltComponents extends Required<Omit<Built, 'drivers' | 'views
   readonly connect: Driver;
 }
 
-type SiteBase = Omit<Site, 'connectionTo' | 'primaryOf' | 'connectionToPrimaryOf'>;
+type SiteBase = Omit<
+  Site,
+  'connectionTo' | 'primaryOf' | 'connectionToPrimaryOf' | 'destinationOf'
+>;
 
 export function buildComponents(base: SiteBase, scenario: Scenario): BuiltComponents {
   // The clients' libpq is taken to have the version of the newest server.
@@ -35,7 +38,13 @@ export function buildComponents(base: SiteBase, scenario: Scenario): BuiltCompon
   const connectionTo = (target: ConnectTarget) => connectionOptions(target, hostOf, libpqVersion);
   const primaryOf = primaryTracker(base, scenario);
   const connectionToPrimaryOf = (server: string) => plain([primaryOf(server)]);
-  const site = { ...base, connectionTo, primaryOf, connectionToPrimaryOf };
+  const site = {
+    ...base,
+    connectionTo,
+    primaryOf,
+    connectionToPrimaryOf,
+    destinationOf: (name: string) => destinationOf(scenario, name),
+  };
   const built = [
     ...COMPONENTS.filter((each) => each.extendsServers),
     ...COMPONENTS.filter((each) => !each.extendsServers),

@@ -5,7 +5,13 @@
 
 import { COMPONENTS } from '../../components/catalog.ts';
 import { databaseOf } from '../../components/database.ts';
-import { endpointsOf, endpointsUsed, offerOf } from '../../components/endpoints.ts';
+import {
+  destinationOf,
+  endpointsOf,
+  endpointsRead,
+  endpointsUsed,
+  offerOf,
+} from '../../components/endpoints.ts';
 import { refusalOf } from '../../components/faults/catalog.ts';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { formatBytes } from '../../kernel/format.ts';
@@ -21,7 +27,9 @@ export function refusalsOf(scenario: Scenario): Finding[] {
     ...sharedMemory(scenario),
     ...startFindings(scenario),
     ...standbyFindings(scenario),
-    ...COMPONENTS.flatMap((each) => each.refusals?.(scenario) ?? []),
+    ...COMPONENTS.flatMap(
+      (each) => each.refusals?.(scenario, (name) => destinationOf(scenario, name)) ?? [],
+    ),
     ...workload(scenario),
     ...clients(scenario),
     ...faults(scenario),
@@ -93,13 +101,14 @@ function workload(scenario: Scenario): Finding[] {
   return findings;
 }
 
-/** Refuses clients whose writes are passed on to an endpoint that is not a host. */
+/** Refuses clients whose statements are passed on to an endpoint that is not a host. */
 function clients(scenario: Scenario): Finding[] {
   const endpoints = endpointsOf(scenario);
   const connecting = (path: Finding['path'], { kind }: ConnectTarget) =>
     refuse(path, `connecting to ${kind} is`, false);
   return [...scenario.workload.clients.values()].flatMap(({ connect }) => {
-    return [...endpointsUsed(scenario, [connect])].flatMap((each) => {
+    const used = [...endpointsUsed(scenario, [connect]), ...endpointsRead(scenario, [connect])];
+    return [...new Set(used)].flatMap((each) => {
       const next = endpoints.get(each)?.next;
       return next && offerOf(next.target)?.isHost === false
         ? [connecting(next.path, next.target)]

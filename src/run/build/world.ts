@@ -1,7 +1,7 @@
 /** A complete simulated system, with all components running and the faults scheduled. */
 
 import type { Cluster } from '../../components/component.ts';
-import { clientTargets, endpointsUsed } from '../../components/endpoints.ts';
+import { clientTargets, endpointsRead, endpointsUsed } from '../../components/endpoints.ts';
 import { definitionOf } from '../../components/faults/catalog.ts';
 import { FaultEvents } from '../../faults/events.ts';
 import { scheduleFaults } from '../../faults/schedule.ts';
@@ -68,7 +68,11 @@ function assemble(
   const servers = { sim, network, events: postgres, history };
   const cluster = buildCluster(servers, ha, scenario, hosts, pageUse);
   const usedEndpoints = endpointsUsed(scenario, clientTargets(scenario));
-  const components = buildComponents({ ...servers, ha, hosts, cluster, usedEndpoints }, scenario);
+  const readEndpoints = endpointsRead(scenario, clientTargets(scenario));
+  const components = buildComponents(
+    { ...servers, ha, hosts, cluster, usedEndpoints, readEndpoints },
+    scenario,
+  );
   const scripts = own ?? buildScripts(scenario);
   const context = { sim, network, events: workload };
   const groups = buildClients(

@@ -5,6 +5,8 @@ import type { Observed } from '../../observed.ts';
 class PoolMeter {
   private readonly run: Observed;
   private pools: { readonly waits: Histogram; timeouts: number }[] = [];
+  /** Each group's `lentTimes` at the start of the measurement. */
+  private lentBefore: (readonly number[])[] = [];
 
   constructor(run: Observed) {
     this.run = run;
@@ -18,10 +20,11 @@ class PoolMeter {
 
   restart(): void {
     this.pools = this.run.groups.map(() => ({ waits: new Histogram(), timeouts: 0 }));
+    this.lentBefore = this.run.groups.map(({ lentTimes }) => [...lentTimes]);
   }
 
   report(sheet: MetricSheet): void {
-    this.run.groups.forEach(({ options }, group) => {
+    this.run.groups.forEach(({ options, lentTimes }, group) => {
       if (!options.pool) return;
       const { waits, timeouts } = this.pools[group]!;
       sheet.distribution(`clients.${options.name}.pool.wait`, waits, 1e-9);
@@ -29,9 +32,11 @@ class PoolMeter {
       const { shared } = options.pool;
       const of = (name: string) => sheet.values.get(`clients.${options.name}.${name}`) ?? null;
       const [tps, latency, wait] = [of('throughput.tps'), of('latency.mean'), of('pool.wait.mean')];
+      const lent = lentTimes.map((time, target) => time - this.lentBefore[group]![target]!);
+      const busiestShare = Math.max(...lent) / lent.reduce((sum, time) => sum + time) || 1;
       const utilization =
         shared && tps !== null && latency !== null && wait !== null
-          ? (tps * Math.max(0, latency - wait)) / (shared.instances * shared.limit)
+          ? (busiestShare * tps * Math.max(0, latency - wait)) / (shared.instances * shared.limit)
           : null;
       sheet.put(
         `clients.${options.name}.pool.utilization`,
@@ -67,7 +72,8 @@ export const applicationPoolFamily: MetricFamily = {
       scaling: 'mean',
       doc:
         'The mean share of the pool’s connections that were lent to transactions that ' +
-        'succeeded. Null if each session has a connection of its own.',
+        'succeeded; with a route, of the busiest pool. Null if each session has a connection of ' +
+        'its own.',
     },
   ],
   measure: (run) => new PoolMeter(run),

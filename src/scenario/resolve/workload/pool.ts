@@ -78,15 +78,13 @@ function queuePoolOf(given: PoolFile): PoolOptions {
 export function poolOf(
   { findings }: Context,
   path: Path,
-  { pool: given, connection, connect }: ClientsFile,
+  { pool: given, connection }: ClientsFile,
   count: number,
 ): PoolOptions | null {
   if (given === undefined) return null;
   const at = [...path, 'pool'];
   if (connection === 'per-transaction')
     findings.problem(at, 'cannot be combined with per-transaction connections');
-  if (typeof connect === 'string' && connect.startsWith('routing.'))
-    findings.problem(at, 'cannot be combined with a route: a pool connects to a single target');
   for (const [key, presets] of Object.entries(PRESETS_OF_KEYS)) {
     if (given[key as keyof PoolFile] === undefined || presets.includes(given.preset)) continue;
     const why = `needs \`preset: ${presets[0]}\`; set that or remove this key`;
