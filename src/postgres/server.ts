@@ -129,6 +129,8 @@ export class Server implements Listener<WireMessage> {
   inRecovery = false;
   /** False during a smart shutdown, which waits for existing sessions. */
   takesSessions = true;
+  /** False if clients cannot reach the server while it is a standby. */
+  listensAsStandby = true;
   /** Transactions that have written and not ended. */
   activeTransactions = 0;
   /** A backend that starts before this time stands for one that has long had its plans. */
@@ -203,8 +205,9 @@ export class Server implements Listener<WireMessage> {
     return this.settings.fsync && !this.storage.isSeparated;
   }
 
-  /** The listener on the server's port; undefined while the server is down. */
+  /** The listener on the server's port; undefined while clients cannot reach the server. */
   get listener(): Listener<WireMessage> | undefined {
+    if (this.state === 'hot standby' && !this.listensAsStandby) return undefined;
     return this.isRunning ? this : undefined;
   }
 

@@ -1,26 +1,17 @@
 /**
- * The Kubernetes services that clients connect to: -rw routes to the pod labelled primary, -ro to
- * replicas, and -r to any pod. All route only to ready pods.
+ * A Kubernetes service, which routes to the ready pods that have one of some roles.
  *
  * Routing rules are kept on the client's node (kube-proxy), based on its last update from the API
  * server. A connection fails if there is no endpoint. Open connections stay with their pod.
  */
 
-import type { ApiServer, PodRole } from '../ha/cloudnative-pg/api-server.ts';
+import type { PodRole } from '../ha/cloudnative-pg/api-server.ts';
+import type { Pods } from '../ha/pods.ts';
 import type { Host } from '../hardware/host.ts';
 import type { Network } from '../hardware/network.ts';
 import type { Nanoseconds, Random } from '../kernel/index.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { Address, Target } from './address.ts';
-
-export const SERVICES = ['rw', 'ro', 'r'] as const;
-export type ServiceName = (typeof SERVICES)[number];
-
-const SELECTED: { readonly [name in ServiceName]: readonly PodRole[] } = {
-  rw: ['primary'],
-  ro: ['replica'],
-  r: ['primary', 'replica', 'unhealthy'],
-};
 
 /** A node's view of a service's pods, and when that view last changed. */
 interface Endpoints {
@@ -30,7 +21,7 @@ interface Endpoints {
 
 export class KubernetesService implements Address {
   private readonly network: Network;
-  private readonly api: ApiServer;
+  private readonly pods: Pods;
   private readonly instances: ReadonlyMap<string, Instance>;
   private readonly roles: readonly PodRole[];
   private readonly random: Random;
@@ -39,21 +30,19 @@ export class KubernetesService implements Address {
 
   constructor(
     network: Network,
-    api: ApiServer,
+    pods: Pods,
     instances: ReadonlyMap<string, Instance>,
-    name: ServiceName,
+    name: string,
+    roles: readonly PodRole[],
   ) {
     this.network = network;
-    this.api = api;
+    this.pods = pods;
     this.instances = instances;
-    this.roles = SELECTED[name];
+    this.roles = roles;
     this.random = network.sim.random(`kubernetes/services/${name}`);
-    const { objects } = api;
-    const notify = objects.onChange;
-    objects.onChange = () => {
+    pods.onChange(() => {
       for (const host of this.endpoints.keys()) this.refresh(host);
-      notify();
-    };
+    });
   }
 
   lookUp(from: Host): Target | null {
@@ -69,7 +58,7 @@ export class KubernetesService implements Address {
   connected(): void {}
 
   leadsSince(host: Host): Nanoseconds | null {
-    if (this.roles !== SELECTED.rw) return null;
+    if (this.roles.some((role) => role !== 'primary')) return null;
     const leading = [...this.endpoints.values()].filter(
       ({ names: [name] }) => name !== undefined && this.instances.get(name)!.server.host === host,
     );
@@ -77,15 +66,14 @@ export class KubernetesService implements Address {
   }
 
   private refresh(host: Host): void {
-    const isReached = this.network.path(this.api.host, host).open;
-    if (!isReached || !this.api.listening) return;
+    if (!this.pods.areVisibleFrom(host)) return;
     const names = this.selected();
     if (names.join() === this.endpoints.get(host)!.names.join()) return;
     this.endpoints.set(host, { names, since: this.network.sim.now });
   }
 
   private selected(): string[] {
-    return [...this.api.objects.state.pods]
+    return [...this.pods.states()]
       .filter(([, { isReady, role }]) => isReady && this.roles.includes(role))
       .map(([name]) => name);
   }

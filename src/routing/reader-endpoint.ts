@@ -41,7 +41,9 @@ export class ReaderEndpoint extends DnsName {
   }
 
   protected override authoritativeAnswer(): Target {
-    const running = this.readers.filter(({ server }) => server.state === 'hot standby');
+    const running = this.readers.filter(
+      ({ server }) => server.state === 'hot standby' && server.listener,
+    );
     if (running.length > 0) return targetOf(running[this.turn++ % running.length]!);
     const primary = this.cluster.find(({ server }) => server.state === 'primary');
     return targetOf(primary ?? this.readers[0]!);

@@ -9,6 +9,7 @@ import { MANAGERS } from '../components/managers/catalog.ts';
 import type { Arbitrary } from '../components/managers/manager.ts';
 import { STORAGE_KINDS } from '../components/storage/catalog.ts';
 import { tags } from '../scenario/schema/machines.ts';
+import type { ScenarioFile } from '../scenario/schema/root.ts';
 import { type Choices, onceIn, oneOf, shuffled } from './choices.ts';
 import { drawTool, type PlainValues } from './draw-settings.ts';
 
@@ -90,8 +91,10 @@ function drawComponents(draw: Arbitrary, cluster: PlainValues): PlainValues {
 
 /** The `connect` values that reach the primary in this topology. */
 export function waysToPrimary(topology: PlainValues): string[] {
-  const services = MANAGERS.flatMap(({ name, primaryEndpoint }) =>
-    primaryEndpoint ? [`${name}.${primaryEndpoint}`] : [],
+  const services = MANAGERS.flatMap(({ name, endpoints, primaryEndpoint = '' }) =>
+    endpoints?.names(topology as ScenarioFile).includes(primaryEndpoint)
+      ? [`${name}.${primaryEndpoint}`]
+      : [],
   );
   const ways = [...services, ...GENERATED.flatMap((each) => each.ways ?? [])];
   return ways.filter((way) => way.split('.')[0]! in topology);

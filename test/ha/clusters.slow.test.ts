@@ -144,7 +144,7 @@ describe('errors and warnings with several clusters', () => {
   });
 
   it('refuses managers that run only one', () => {
-    expect(refusal(text('cloudnative_pg: {}', ''))).toContain('two clusters under cloudnative_pg');
+    expect(refusal(text('orchestrator: {}', ''))).toContain('two clusters under orchestrator');
     expect(refusal(text('repmgr: {witness: {zone: c}}', ''))).toContain('a witness belongs');
   });
 

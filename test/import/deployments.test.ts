@@ -122,12 +122,14 @@ describe('aws rds describe', () => {
     expect(notes).toContain('warning: db.m4.xlarge is not a known class, so db.m5.xlarge');
   });
 
-  test('Multi-AZ names the replica and the parameter group that it lacks', async () => {
+  test('Multi-AZ keeps its replica, and names the parameter group that it lacks', async () => {
     const DBParameterGroups = [{ DBParameterGroupName: 'tuned' }];
     const file = { DBInstances: [instance('main', { MultiAZ: true, DBParameterGroups }), replica] };
     const { written, notes, tps } = await imported(file);
-    expect(written.rds).toEqual({ deployment: 'instance' });
-    expect(notes).toMatch(/warning: .*group tuned.*\nwarning: read replicas left out: copy/);
+    expect(written.rds).toEqual({ deployment: 'instance', read_replicas: ['copy'] });
+    expect(written.servers.copy).toMatchObject({ standby_of: 'main', slot: true });
+    expect(notes).toMatch(/warning: .*group tuned/);
+    expect(notes).not.toContain('left out');
     expect(tps()).toBeGreaterThan(0);
     const Parameters = [{ ParameterName: 'work_mem', ParameterValue: '8192', Source: 'user' }];
     expect((await imported({ Parameters }, file)).settings.work_mem).toBe(8 * MB);

@@ -13,8 +13,16 @@ import {
   healthCheckDelays,
   MISSING_ENDPOINT,
   resolveControlPlane,
+  withoutCitus,
 } from './aws.ts';
-import { NEW_TIMELINE, OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from './helpers.ts';
+import {
+  clustersIn,
+  lintClosedServers,
+  NEW_TIMELINE,
+  OLD_PRIMARY_STOPS,
+  RESTART_DELAY,
+  standbyNamesBy,
+} from './helpers.ts';
 import type { Given, Manager, ManagerResolving } from './manager.ts';
 
 /** Google documents detection in "up to 30 seconds". These values take 20 to 27 s. */
@@ -31,8 +39,8 @@ const HEALTH_CHECK = HEALTH_CHECK_FACTS.map((fact) => {
 const schema = section('alloydb', {
   standby: optional(
     name,
-    'the standby node; default the first standby. Other standbys are read pool nodes, which are ' +
-      'never promoted',
+    'the standby node, which takes no connections; default the first standby. Other standbys are ' +
+      'read pool nodes, which are never promoted',
   ),
   hot_standby: optional(
     flag,
@@ -64,8 +72,10 @@ const sections = {
 
 export interface AlloyDbSpec extends AwsSpec {
   readonly kind: 'alloydb';
-  /** The active node and the standby node. */
+  /** The active node and the standby node of each cluster. */
   readonly nodes: readonly string[];
+  /** The nodes that start as standby nodes. */
+  readonly standbyNodes: readonly string[];
   /** The time to start Postgres on the standby node; null for a hot standby. */
   readonly startup: DurationSpec | null;
 }
@@ -79,12 +89,19 @@ export const alloyDb: Manager<typeof sections, AlloyDbSpec> = {
   missingEndpoint: MISSING_ENDPOINT,
   imposedSettings: () => standbyNamesBy('AlloyDB'),
   resolve,
-  lint() {
+  lint({ standbyNodes }, file) {
     const why =
       "failover times follow Google's claims of up to 30 s for detection and less than 30 s " +
       'for the start on the standby node; they are not measurements';
-    return [{ code: 'assumed-value', path: ['alloydb'], why, atKey: true }];
+    const closed =
+      'the standby node, which takes no connections before a failover; add another standby as a ' +
+      'read pool node, and read from that';
+    return [
+      { code: 'assumed-value', path: ['alloydb'], why, atKey: true },
+      ...lintClosedServers(file, standbyNodes, closed),
+    ];
   },
+  clustersObjection: withoutCitus('AlloyDB'),
   isLossless: () => true,
   build(site, spec) {
     const startup = spec.startup && toDistribution(spec.startup);
@@ -114,11 +131,14 @@ function resolve(resolving: ManagerResolving, given: Given<typeof sections>): Al
   const { context, servers, network } = resolving;
   const standbys = [...servers.values()].filter(({ standbyOf }) => standbyOf !== null);
   const names = standbys.map(({ name }) => name);
-  const { standby = names[0], startup = STARTUP } = given;
-  if (standby === undefined) {
-    const why = 'needs a standby node; add a server with standby_of in another zone';
-    context.findings.problem(['alloydb'], why, { atKey: true });
-  } else if (!names.includes(standby)) {
+  const { standby, startup = STARTUP } = given;
+  const standbyNodes = clustersIn(servers).flatMap(({ primary, standbys: own }) => {
+    const node = own.find(({ name }) => name === standby) ?? own[0];
+    const why = `needs a standby node; add a standby of ${primary.name} in another zone`;
+    if (node === undefined) context.findings.problem(['alloydb'], why, { atKey: true });
+    return node?.name ?? [];
+  });
+  if (standby !== undefined && names.length > 0 && !names.includes(standby)) {
     unknownName(context, ['alloydb', 'standby'], standby, 'a standby', names);
   }
   if (given.hot_standby && given.startup !== undefined) {
@@ -131,7 +151,10 @@ function resolve(resolving: ManagerResolving, given: Given<typeof sections>): Al
   return {
     kind: 'alloydb',
     ...resolveControlPlane(network, given, THRESHOLDS, 'alloydb'),
-    nodes: [...servers.keys()].filter((name) => name === standby || !names.includes(name)),
+    nodes: [...servers.keys()].filter(
+      (name) => standbyNodes.includes(name) || !names.includes(name),
+    ),
+    standbyNodes,
     startup: given.hot_standby ? null : startup,
   };
 }

@@ -16,6 +16,7 @@ import {
   healthCheckKeys,
   MISSING_ENDPOINT,
   resolveControlPlane,
+  withoutCitus,
 } from './aws.ts';
 import { OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from './helpers.ts';
 import type { Given, Manager, ManagerResolving, ManagerSite, RunningManager } from './manager.ts';
@@ -71,9 +72,13 @@ export const aurora: Manager<typeof sections, AuroraSpec> = {
       ? null
       : `Aurora does not offer ${name}: use an r class, or a medium or large t class`,
   missingEndpoint: MISSING_ENDPOINT,
-  imposedSettings: () => standbyNamesBy('Aurora'),
+  imposedSettings: () => ({
+    ...standbyNamesBy('Aurora'),
+    hot_standby_feedback: { value: true, why: 'Aurora always turns it on' },
+  }),
   resolve: resolveAurora,
   isLossless: () => true,
+  clustersObjection: withoutCitus('Aurora'),
   build: buildAurora,
   recoveryDelays: ({ health, restart }) => [
     RESTART_DELAY,

@@ -6,7 +6,7 @@ import { HostManager } from '../../ha/aws/host-manager.ts';
 import { Majority } from '../../ha/aws/majority.ts';
 import { HEALTH_CHECK_FACTS, type HealthCheckSettings } from '../../ha/aws/settings.ts';
 import { SECOND } from '../../kernel/time.ts';
-import type { Network } from '../../scenario/model.ts';
+import type { Network, Scenario } from '../../scenario/model.ts';
 import { withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import { type Descriptions, settingsShape } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
@@ -37,6 +37,14 @@ export interface AwsSpec extends HaManagerNeeds {
 export const MISSING_ENDPOINT =
   "is not a known target: define a managed database's endpoint as a DNS record, such as " +
   'dns: {endpoint: {ttl: 5s}}, and connect to dns.endpoint';
+
+/** Returns the `clustersObjection` of a service, which runs any clusters but those of Citus. */
+export function withoutCitus(service: string): (spec: object, scenario: Scenario) => string | null {
+  const why =
+    `${service} does not offer the Citus extension; shard in the application with \`shards\`, ` +
+    'or run Citus under `patroni`';
+  return (_, { citus }) => (citus === null ? null : why);
+}
 
 export const ZONES = 3;
 

@@ -4,6 +4,7 @@ import { ApiServer, type PodState } from '../../ha/cloudnative-pg/api-server.ts'
 import { InstanceManager, type ManagerOptions } from '../../ha/cloudnative-pg/instance-manager.ts';
 import { Kubelet } from '../../ha/cloudnative-pg/kubelet.ts';
 import { Operator } from '../../ha/cloudnative-pg/operator.ts';
+import { podsOf, SELECTORS, SERVICES } from '../../ha/cloudnative-pg/services.ts';
 import {
   CLOUDNATIVE_PG_FACTS,
   CLOUDNATIVE_PG_PARAMETERS,
@@ -27,7 +28,6 @@ import { slotNameOf } from '../../ha/cloudnative-pg/slots.ts';
 import { standbyNames } from '../../ha/cloudnative-pg/standby-names.ts';
 import { type Behaviour, behaviourOf, SINCE } from '../../ha/cloudnative-pg/versions.ts';
 import { SECOND } from '../../kernel/time.ts';
-import { KubernetesService, SERVICES } from '../../routing/kubernetes-service.ts';
 import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
 import type { PastedSetting } from '../../scenario/expand/pasted.ts';
 import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
@@ -46,6 +46,7 @@ import {
 import { writeDuration } from '../../scenario/units.ts';
 import type { Cause, Causes, Delay } from '../outage-causes.ts';
 import {
+  clustersIn,
   OLD_PRIMARY_STOPS,
   place,
   RESTART_DELAY,
@@ -63,6 +64,7 @@ import type {
   ManagerSite,
   RunningManager,
 } from './manager.ts';
+import { buildServices, primaryServices, serviceNames } from './services.ts';
 
 /** The Cluster spec with its probes, lease and synchronous replication. */
 const CLOUDNATIVE_PG: Descriptions = {
@@ -154,7 +156,8 @@ const sections = {
   cloudnative_pg: optional(
     schema,
     'run the servers under CloudNativePG, with these parts of the Cluster `spec`; clients ' +
-      'connect to cloudnative_pg.rw, .ro or .r',
+      'connect to cloudnative_pg.rw, .ro or .r, or to .PRIMARY-rw and so on for one of several ' +
+      'clusters',
   ),
 };
 
@@ -168,11 +171,13 @@ export const cloudNativePg: Manager<typeof sections, CloudNativePgSpec, Service>
     section: 'cloudnative_pg',
     kind: 'service',
     isHost: true,
-    names: () => SERVICES,
+    names: (file) => serviceNames(file, SERVICES),
     target: (name) => ({ kind: 'service', name: `cloudnative_pg.${name}` }),
     nameOf: ({ name }) => name.slice(name.indexOf('.') + 1),
-    describe: ({ brain }) =>
-      brain?.kind === 'cloudnative_pg' ? [['rw', { routingCause: SERVICE }]] : [],
+    describe: (scenario) =>
+      scenario.brain?.kind === 'cloudnative_pg'
+        ? primaryServices(scenario, 'rw', serviceCause)
+        : [],
   },
   primaryEndpoint: 'rw',
   expand: expandManifest,
@@ -196,6 +201,7 @@ export const cloudNativePg: Manager<typeof sections, CloudNativePgSpec, Service>
       isOnCandidates: true,
       includesPrimary: false,
     },
+  clustersObjection: () => null,
   build: buildCloudNativePg,
   recoveryDelays: cloudNativePgDelays,
   causes: (spec) => ({
@@ -267,6 +273,7 @@ function resolveCloudNativePg(
   const behaviour = behaviourOf(versionText(context, [...path, 'version'], given.version, VERSION));
   const { periodSeconds } = withDefaults<ProbeSettings>(PROBE_FACTS, liveness);
   const failureThreshold = Math.ceil(settings.livenessProbeTimeout / periodSeconds);
+  const fewestStandbys = Math.min(...clustersIn(servers).map(({ standbys }) => standbys.length));
   return {
     kind: 'cloudnative_pg',
     host: hosts.placeForManager(path, given, 'kubernetes').name,
@@ -277,7 +284,7 @@ function resolveCloudNativePg(
     liveness: withDefaults<ProbeSettings>(PROBE_FACTS, liveness, { failureThreshold }),
     primaryLease: leaseOf(context, behaviour, path, given),
     slots: slotsOf(given),
-    synchronous: synchronousOf(context, behaviour, path, given, servers.size - 1),
+    synchronous: synchronousOf(context, behaviour, path, given, fewestStandbys),
   };
 }
 
@@ -414,11 +421,7 @@ function buildCloudNativePg(site: ManagerSite, spec: CloudNativePgSpec): Running
   }
   const { failoverDelay } = settings;
   const operator = new Operator(network, api, leadership, instances, managers, failoverDelay);
-  const endpoints = new Map(
-    SERVICES.map((name) => {
-      return [`cloudnative_pg.${name}`, new KubernetesService(network, api, instances, name)];
-    }),
-  );
+  const endpoints = buildServices(site, 'cloudnative_pg', SELECTORS, podsOf(network, api));
   return {
     startsServers: true,
     endpoints,
@@ -483,7 +486,7 @@ function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpe
   };
 }
 
-const SERVICE: Cause = {
-  why: 'the service cloudnative_pg.rw routes to the new primary as soon as its pod is ready',
-  instead: [],
-};
+function serviceCause(name: string): Cause {
+  const why = `the service cloudnative_pg.${name} routes to the new primary as soon as its pod is`;
+  return { why: `${why} ready`, instead: [] };
+}

@@ -16,6 +16,7 @@ export function buildManager(sites: readonly ManagerSite[], scenario: Scenario):
   return {
     startsServers,
     agents: new Map(all.flatMap(({ agents = [] }) => [...agents])),
+    endpoints: new Map(all.flatMap(({ endpoints = [] }) => [...endpoints])),
     ...(roleApis && { roleApis: new Map(all.flatMap((each) => [...each.roleApis!])) }),
     ...(restart && { restart: (server) => of(server).restart!(server) }),
     ...(restartAgent && { restartAgent: (server) => of(server).restartAgent!(server) }),
@@ -35,9 +36,11 @@ export function clusterRefusals(scenario: Scenario): Finding[] {
   if (!manager || !second) return [];
   const able = MANAGERS.filter((each) => each.clustersObjection).map(({ name }) => name);
   const objection = manager.clustersObjection
-    ? manager.clustersObjection(spec)
+    ? manager.clustersObjection(spec, scenario)
     : `two clusters under ${manager.name} are not implemented, only under ${able.join(', ')}`;
   if (objection === null) return [];
+  if (scenario.citus !== null && manager.hosting !== undefined && manager.hosting !== 'own')
+    return [{ path: ['citus'], why: objection, atKey: true }];
   const why =
     `is a primary, and so is ${first!.name}; add standby_of: ${first!.name} if they are one ` +
     `cluster; ${objection}`;

@@ -7,8 +7,9 @@ import type { PastedSetting } from '../../scenario/expand/pasted.ts';
 import { settingsAt } from '../../scenario/expand/settings.ts';
 import type { Overrides, Servers } from '../../scenario/manager-rules.ts';
 import type { Server } from '../../scenario/model.ts';
-import type { Path } from '../../scenario/problem.ts';
+import type { Path, WarningFinding } from '../../scenario/problem.ts';
 import type { Context } from '../../scenario/resolve/context.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { name, optional } from '../../scenario/schema/values.ts';
 import type { Cause, Delay } from '../outage-causes.ts';
 
@@ -73,11 +74,37 @@ export function withoutCascades({ findings }: Context, manager: string, servers:
   });
 }
 
+/** Groups servers by cluster, in natural order. `standbys` includes cascading ones. */
+export function clustersIn(servers: Servers): { primary: Server; standbys: Server[] }[] {
+  const all = [...servers.values()];
+  return all
+    .filter(({ standbyOf }) => standbyOf === null)
+    .map((primary) => ({
+      primary,
+      standbys: all.filter((each) => each !== primary && each.primary === primary.name),
+    }));
+}
+
+/** Warns of each client group that can connect only to `closed` servers, which `why` describes. */
+export function lintClosedServers(
+  file: ScenarioFile,
+  closed: readonly string[],
+  why: string,
+): WarningFinding[] {
+  return Object.entries(file.workload.clients ?? {}).flatMap(([group, { connect }]) => {
+    const hosts = typeof connect === 'string' ? [connect] : (connect?.hosts ?? []);
+    if (hosts.length === 0 || !hosts.every((host) => closed.includes(host))) return [];
+    const path = ['workload', 'clients', group, 'connect'];
+    return [{ code: 'likely-mistake', path, why: `names ${hosts[0]}, ${why}` }];
+  });
+}
+
 function mapServers(servers: Servers, change: (server: Server) => Server): Servers {
   return new Map([...servers].map(([name, server]) => [name, change(server)]));
 }
 
-function pathOf({ name, group }: Server): Path {
+/** The path of a server's entry in the file. */
+export function pathOf({ name, group }: Server): Path {
   return ['servers', group ?? name];
 }
 

@@ -75,9 +75,9 @@ export interface Manager<
   isLossless?(spec: Spec): boolean;
   /**
    * Returns why it cannot run several clusters with these settings, or null if it can. Without this
-   * hook a second cluster is refused, as it must be if `build` returns endpoints or controls.
+   * hook a second cluster is refused, as it must be if `build` returns controls.
    */
-  clustersObjection?(spec: Spec): string | null;
+  clustersObjection?(spec: Spec, scenario: Scenario): string | null;
   /** Creates and starts its models for one cluster. The servers are running already. */
   build?(site: ManagerSite, spec: Spec, scenario: Scenario): RunningManager;
   /** Replaces `build` if the clusters share a model, such as a DCS. */

@@ -1,11 +1,13 @@
 /** Amazon RDS Multi-AZ, as a DB instance or a DB cluster. */
 
+import type { Deployment } from '../../ha/aws/deployment.ts';
 import { MultiAzCluster } from '../../ha/aws/multi-az-cluster.ts';
 import { MultiAzInstance } from '../../ha/aws/multi-az-instance.ts';
+import { WithReadReplicas } from '../../ha/aws/read-replicas.ts';
 import { HEALTH_CHECK_FACTS } from '../../ha/aws/settings.ts';
 import { SECOND } from '../../kernel/time.ts';
 import { type DurationSpec, mostOf, toDistribution } from '../../scenario/duration-spec.ts';
-import { law, optional, section, word } from '../../scenario/schema/values.ts';
+import { law, name, oneOrMore, optional, section, word } from '../../scenario/schema/values.ts';
 import type { Cause } from '../outage-causes.ts';
 import {
   type AwsSpec,
@@ -16,15 +18,22 @@ import {
   healthCheckKeys,
   MISSING_ENDPOINT,
   resolveControlPlane,
+  withoutCitus,
 } from './aws.ts';
-import { OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from './helpers.ts';
+import { lintClosedServers, OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from './helpers.ts';
 import type { Given, Manager, ManagerResolving, ManagerSite, RunningManager } from './manager.ts';
+import { resolveRoles, STANDBYS } from './rds-roles.ts';
 
 const schema = section('rds', {
   deployment: optional(
     word('instance', 'cluster'),
     '`instance`: one unreadable standby on a replicated volume. `cluster`: two readers, ' +
       'one of which must confirm each commit; default instance',
+  ),
+  read_replicas: optional(
+    oneOrMore(name),
+    'the standbys that are read replicas: asynchronous, readable and never promoted; default ' +
+      'those after the first (`instance`) or the first two (`cluster`) in order of name',
   ),
   ...healthCheckKeys,
   attachment: optional(
@@ -42,6 +51,8 @@ export interface RdsSpec extends AwsSpec {
   readonly deployment: 'instance' | 'cluster';
   /** Time from the failover decision until Postgres starts on the volume's other copy. */
   readonly attachment: DurationSpec;
+  /** The standbys that are never promoted. */
+  readonly readReplicas: readonly string[];
 }
 
 export const rds: Manager<typeof sections, RdsSpec> = {
@@ -56,6 +67,14 @@ export const rds: Manager<typeof sections, RdsSpec> = {
   missingEndpoint: MISSING_ENDPOINT,
   imposedSettings: () => standbyNamesBy('RDS'),
   resolve: resolveRds,
+  lint: ({ idle = [] }, file) =>
+    lintClosedServers(
+      file,
+      idle,
+      'the Multi-AZ standby, which takes no connections before a failover; read from another ' +
+        'standby, and list that in rds.read_replicas',
+    ),
+  clustersObjection: withoutCitus('RDS'),
   build: buildRds,
   recoveryDelays: ({ health, attachment }) => [
     RESTART_DELAY,
@@ -68,8 +87,9 @@ export const rds: Manager<typeof sections, RdsSpec> = {
     return { failover, switchover: { race: OLD_PRIMARY_STOPS, promotion } };
   },
   arbitrary(draw) {
-    const deployment = draw.servers === 2 ? 'instance' : 'cluster';
-    return { rds: { ...draw.settings(HEALTH_CHECK_FACTS), deployment } };
+    const settings = draw.settings(HEALTH_CHECK_FACTS);
+    const isCluster = draw.servers > STANDBYS.cluster && draw.onceIn(2);
+    return { rds: { ...settings, deployment: isCluster ? 'cluster' : 'instance' } };
   },
 };
 
@@ -88,16 +108,8 @@ const ATTACHMENT = { kind: 'uniform', min: 14 * SECOND, max: 30 * SECOND } as co
 const INSTANCE_HEALTH_CHECK = { unreachable_threshold: 10 };
 
 function resolveRds(resolving: ManagerResolving, given: Given<typeof sections>): RdsSpec {
-  const { findings } = resolving.context;
   const { deployment = 'instance', attachment = ATTACHMENT } = given;
-  const standbys = standbysOf(resolving);
-  const wanted = deployment === 'instance' ? 1 : 2;
-  if (standbys.length !== wanted) {
-    const why =
-      `a Multi-AZ DB ${deployment} needs exactly ${wanted} of its servers to have standby_of; ` +
-      'found';
-    findings.problem(['rds'], `${why} ${standbys.length}`, { atKey: true });
-  }
+  const { standbys, readReplicas } = resolveRoles(resolving, deployment, given.read_replicas);
   const idle = deployment === 'instance' ? standbys : [];
   const defaults = deployment === 'instance' ? INSTANCE_HEALTH_CHECK : {};
   return {
@@ -105,27 +117,28 @@ function resolveRds(resolving: ManagerResolving, given: Given<typeof sections>):
     deployment,
     attachment,
     idle,
+    readReplicas,
     ...resolveControlPlane(resolving.network, given, defaults),
   };
 }
 
-function standbysOf({ servers }: ManagerResolving): string[] {
-  return [...servers.values()]
-    .filter(({ standbyOf }) => standbyOf !== null)
-    .map(({ name }) => name);
+function buildRds(site: ManagerSite, spec: RdsSpec): RunningManager {
+  const replicas = spec.readReplicas.flatMap((name) => site.instances.get(name) ?? []);
+  const sources = new Map(
+    replicas.map((each) => [each, replicas.find((other) => other === each.upstream) ?? null]),
+  );
+  return buildControlPlane(site, spec, new WithReadReplicas(multiAz(site, spec), sources));
 }
 
-function buildRds(site: ManagerSite, spec: RdsSpec): RunningManager {
-  const { network, events, leadership, instances } = site;
+function multiAz(site: ManagerSite, spec: RdsSpec): Deployment {
+  const { network, events, leadership } = site;
   const { leader } = leadership;
-  if (spec.deployment === 'cluster') {
-    return buildControlPlane(site, spec, new MultiAzCluster(instances, leader));
-  }
-  const standby = instances.get(spec.idle![0]!)!;
+  const own = new Map([...site.instances].filter(([name]) => !spec.readReplicas.includes(name)));
+  if (spec.deployment === 'cluster') return new MultiAzCluster(own, leader);
+  const standby = [...own.values()].find((each) => each !== leader)!;
   const observer = controlHosts(site, spec);
   const attachment = toDistribution(spec.attachment);
-  const deployment = new MultiAzInstance(network, events, leader, standby, observer, attachment);
-  return buildControlPlane(site, spec, deployment);
+  return new MultiAzInstance(network, events, leader, standby, observer, attachment);
 }
 
 function promotionCause(spec: RdsSpec): Cause {

@@ -2,6 +2,7 @@
  * AlloyDB's failover from the active node to the standby node (AlloyDB documentation, "High
  * availability overview"). The successor continues from the end of the regional log, which fences
  * the former active node. Read pool nodes follow the successor and are never promoted.
+ * The instance has one address, which leads only to the active node.
  */
 import type { Distribution } from '../../kernel/index.ts';
 import type { Instance } from '../../replication/instance.ts';
@@ -23,6 +24,9 @@ export class StandbyNode implements Deployment {
   constructor(instances: ReadonlyMap<string, Instance>, options: StandbyNodeOptions) {
     this.instances = instances;
     this.options = options;
+    for (const [name, { server }] of instances) {
+      if (options.nodes.includes(name)) server.listensAsStandby = false;
+    }
   }
 
   successor(answering: readonly Instance[]): Instance | null {

@@ -12,6 +12,8 @@ export interface Deployment {
   restart(writer: Instance): Waiting;
   /** Puts a server into the non-writer role, whatever its previous role. */
   follow(instance: Instance, writer: Instance): Waiting;
+  /** Whether a running server must go through `follow` again, although the writer is the same. */
+  needsRepair?(instance: Instance, writer: Instance): boolean;
   /** Time to recreate a writer that has no successor; null if the service does not do so. */
   readonly hostReplacement: Distribution | null;
 }

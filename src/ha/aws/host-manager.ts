@@ -45,7 +45,8 @@ export class HostManager implements Service<Instance, Answer> {
     const hasChanged = writer !== this.writer;
     this.writer = writer;
     const isFormerWriter = writer !== this.instance && server.state === 'primary';
-    if (hasChanged || isFormerWriter || !server.isRunning) this.reconcile();
+    const needsRepair = this.deployment.needsRepair?.(this.instance, writer);
+    if (hasChanged || isFormerWriter || needsRepair || !server.isRunning) this.reconcile();
     const isUp = server.state === 'primary' || server.state === 'hot standby';
     respond(isUp && !server.group.frozen);
   }

@@ -89,7 +89,7 @@ function groupsOf(context: Context): Map<string, readonly string[]> {
   let total = 0;
   for (const [name, given] of naturalEntries(context.file.servers)) {
     const { replicas } = given;
-    const members = replicas === undefined ? [name] : numbered(name, replicas);
+    const members = membersOf(name, given);
     groups.set(name, members);
     total += members.length;
     if (replicas === undefined) continue;
@@ -107,7 +107,9 @@ function groupsOf(context: Context): Map<string, readonly string[]> {
   return groups;
 }
 
-function numbered(name: string, replicas: number): string[] {
+/** Returns the names of the servers that an entry of `servers` defines. */
+export function membersOf(name: string, { replicas }: ServerFile): string[] {
+  if (replicas === undefined) return [name];
   return Array.from({ length: replicas }, (_, i) => `${name}-${i + 1}`);
 }
 

@@ -7,6 +7,7 @@ import { Interpreter } from '../../../ha/patroni/interpreter.ts';
 import type { StatusData } from '../../../ha/patroni/keys.ts';
 import { slotNameOf } from '../../../ha/patroni/member-slots.ts';
 import { type PatronictlCommand, patronictl } from '../../../ha/patroni/patronictl.ts';
+import { PatroniPods, SELECTORS } from '../../../ha/patroni/pods.ts';
 import { formatStandbyNames } from '../../../ha/patroni/standby-names.ts';
 import { type Behaviour, behaviourOf } from '../../../ha/patroni/versions.ts';
 import type { PatroniTags } from '../../../ha/patroni-settings.ts';
@@ -17,6 +18,7 @@ import type { Scenario } from '../../../scenario/model.ts';
 import { buildWatchdogs } from '../../fencing/build.ts';
 import { storeKind } from '../../stores/catalog.ts';
 import type { ManagerSite, RunningManager } from '../manager.ts';
+import { buildServices } from '../services.ts';
 import type { Patroni } from './resolve.ts';
 
 export function buildPatroni(
@@ -42,8 +44,13 @@ export function buildPatroni(
   const watchdogs = buildWatchdogs(network.sim, events, scenario, instances);
   const scopes = sites.map((site, i) => buildAgents(site, scenario, dcs, clusters[i]!, watchdogs));
   const agents = new Map(scopes.flatMap((scope) => [...scope]));
+  const services = (name === 'kubernetes' ? sites : []).flatMap((site) => {
+    const pods = new PatroniPods({ ...site, dcs, isRunning: (pod) => agents.get(pod)!.alive });
+    return [...buildServices(site, 'patroni', SELECTORS, pods)];
+  });
   return {
     startsServers: true,
+    endpoints: new Map(services),
     dcs,
     agents,
     restartAgent: (server) => agents.get(server)!.restart(),

@@ -1,22 +1,26 @@
 /** Patroni: an agent on each server, and a leader key in a DCS. */
 
 import { slotNameOf } from '../../../ha/patroni/member-slots.ts';
+import { SELECTORS } from '../../../ha/patroni/pods.ts';
 import { behaviourOf } from '../../../ha/patroni/versions.ts';
 import { PATRONI_FACTS, PATRONI_PARAMETERS, WATCHDOG_FACTS } from '../../../ha/patroni-settings.ts';
 import { STONITH_FACTS } from '../../../ha/stonith-settings.ts';
 import { MILLISECOND, SECOND } from '../../../kernel/time.ts';
-import type { Delay } from '../../outage-causes.ts';
+import type { Cause, Delay } from '../../outage-causes.ts';
 import { STORE_NAMES, storeKind } from '../../stores/catalog.ts';
 import type { Store } from '../../stores/section.ts';
 import { withPrimaryLimits } from '../helpers.ts';
 import type { Manager } from '../manager.ts';
+import { primaryServices, serviceNames } from '../services.ts';
 import { buildPatroni } from './build.ts';
 import { causesOf, refineCauses } from './causes.ts';
 import { type Patroni, resolvePatroni } from './resolve.ts';
 import { liftPatroni, sections } from './section.ts';
 import { patroniOverrides, withPatroniUpstreams } from './servers.ts';
 
-export const patroni: Manager<typeof sections, Patroni> = {
+type Service = { readonly kind: 'patroni-service'; readonly name: string };
+
+export const patroni: Manager<typeof sections, Patroni, Service> = {
   name: 'patroni',
   sections,
   agent: 'patroni',
@@ -28,6 +32,22 @@ export const patroni: Manager<typeof sections, Patroni> = {
   hosting: 'own',
   restoreRefusal:
     'Patroni rebuilds members from the leader; use patronictl: {reinit: SERVER} instead',
+  endpoints: {
+    section: 'patroni',
+    kind: 'patroni-service',
+    isHost: true,
+    names: (file) => (file.kubernetes ? serviceNames(file, Object.keys(SELECTORS)) : []),
+    target: (name) => ({ kind: 'patroni-service', name }),
+    nameOf: ({ name }) => name,
+    describe: (scenario) =>
+      scenario.patroni && scenario.store?.name === 'kubernetes'
+        ? primaryServices(scenario, 'primary', serviceCause)
+        : [],
+  },
+  primaryEndpoint: 'primary',
+  missingEndpoint:
+    'is not a known target: Patroni has the services patroni.primary and patroni.replica if its ' +
+    'DCS is `kubernetes`; otherwise connect through `haproxy`, `vip` or `dns`',
   expand: liftPatroni,
   defaultSettings: () => PATRONI_PARAMETERS,
   imposedSettings: patroniOverrides,
@@ -61,6 +81,11 @@ export const patroni: Manager<typeof sections, Patroni> = {
     };
   },
 };
+
+function serviceCause(name: string): Cause {
+  const why = `the service patroni.${name} routes to the new leader as soon as it is promoted`;
+  return { why, instead: [] };
+}
 
 /** An election can fail and be retried after another timeout. */
 const ELECTIONS = 3;

@@ -38,16 +38,20 @@ export function addDeployment(draft: Draft): void {
     draft.notes.warning(source, `${id}, a replica of ${main.replicaOf}, is written as a primary`);
   const replicas = replicasOf(main, inventory, [id]);
   const cluster = 'members' in main ? main : null;
-  const servers =
-    'members' in main ? membersOf(main, inventory, draft) : instanceServers(main, replicas, draft);
-  const names = addServers(servers, cluster, draft);
-  addFailover(servers, names, cluster, draft);
+  const own = 'members' in main ? membersOf(main, inventory, draft) : instanceServers(main);
+  const kept = main.engine === 'postgres' ? readReplicas(main, own, replicas, draft) : [];
+  const servers = [...own, ...kept];
+  const names = addServers(servers, own.length, cluster, draft);
+  addFailover(own, names, cluster, draft);
   const version = main.version || servers[0]!.version;
   draft.version ??= positive(Number.parseInt(version, 10));
   readParameterGroups(servers, names, cluster, draft);
   const lost = replicas.filter((replica) => !servers.some((server) => server.id === replica.id));
   if (lost.length > 0) {
-    const why = 'a scenario cannot yet have them beside Multi-AZ or Aurora failover';
+    const why =
+      main.engine === 'postgres'
+        ? `at most ${MOST_SERVERS} servers are imported`
+        : 'replicas of a whole Aurora cluster are not simulated';
     const ids = listOf(
       lost.map((each) => each.id),
       MOST_SERVERS,
@@ -103,18 +107,30 @@ function replicasOf(
   });
 }
 
-/** The primary, followed by its Multi-AZ standby or else by its read replicas. */
-function instanceServers(main: DbInstance, replicas: DbInstance[], draft: Draft): DbInstance[] {
-  const { source, id, standbyZone } = main;
-  if (main.isMultiAz)
-    return [main, { ...main, id: `${id}-standby`, zone: standbyZone, replicaOf: id }];
+/** The primary, followed by its Multi-AZ standby if it has one. */
+function instanceServers(main: DbInstance): DbInstance[] {
+  const { id, standbyZone, isMultiAz } = main;
+  if (!isMultiAz) return [main];
+  return [main, { ...main, id: `${id}-standby`, zone: standbyZone, replicaOf: id }];
+}
+
+/** The read replicas that fit beside the deployment's `own` servers, whose first is the writer. */
+function readReplicas(
+  { source, id }: DbInstance | DbCluster,
+  own: readonly DbInstance[],
+  all: readonly DbInstance[],
+  draft: Draft,
+): DbInstance[] {
+  const replicas = all.slice(0, MOST_SERVERS - own.length);
   for (const replica of replicas) {
     if (replica.isMultiAz)
       draft.notes.warning(source, `the Multi-AZ standby of the replica ${replica.id} is left out`);
     if (!inventoryOf(draft).instances.some((each) => each.id === replica.id))
       draft.notes.guessed(source, `the replica ${replica.id} has the hardware of its source`);
   }
-  return [main, ...replicas];
+  return replicas.map((each) =>
+    each.replicaOf === id ? { ...each, replicaOf: own[0]!.id } : each,
+  );
 }
 
 /** The instances of a cluster, the writer first. */
@@ -140,8 +156,13 @@ function membersOf(cluster: DbCluster, { instances }: Inventory, draft: Draft): 
   return [writer, ...readers.map((each) => ({ ...each, replicaOf: writer.id }))];
 }
 
-/** Returns the servers' names in the scenario. */
-function addServers(servers: DbInstance[], cluster: DbCluster | null, draft: Draft): string[] {
+/** Returns the servers' names in the scenario. Those from `firstReplica` on are read replicas. */
+function addServers(
+  servers: DbInstance[],
+  firstReplica: number,
+  cluster: DbCluster | null,
+  draft: Draft,
+): string[] {
   const zones = placeInZones(
     draft,
     servers[0]!.source,
@@ -154,11 +175,7 @@ function addServers(servers: DbInstance[], cluster: DbCluster | null, draft: Dra
     const hardware = hardwareFor(draft, server, cluster?.maxCapacity ?? null);
     const isIoOptimized = index === 0 && cluster?.storage.type === 'aurora-iopt1';
     // From version 14.1, RDS keeps WAL for each read replica with a slot.
-    const hasSlot =
-      index > 0 &&
-      !cluster &&
-      !servers[0]!.isMultiAz &&
-      !/^(?:9|1[0-3])\b/.test(servers[0]!.version);
+    const hasSlot = index >= firstReplica && !/^(?:9|1[0-3])\b/.test(servers[0]!.version);
     draft.set(['servers', name], {
       zone: zones[index],
       hardware,
@@ -171,6 +188,7 @@ function addServers(servers: DbInstance[], cluster: DbCluster | null, draft: Dra
   return names;
 }
 
+/** `servers` are those of the deployment itself; `names` continues with its read replicas. */
 function addFailover(
   servers: readonly DbInstance[],
   names: readonly string[],
@@ -187,12 +205,13 @@ function addFailover(
   } else if (cluster !== null || isMultiAz) {
     const deployment = cluster === null ? 'instance' : 'cluster';
     title = `an RDS Multi-AZ DB ${deployment}`;
-    draft.set(['rds'], { deployment });
+    const replicas = names.slice(servers.length);
+    draft.set(['rds'], { deployment, ...(replicas.length > 0 && { read_replicas: replicas }) });
   }
   draft.notes.mapped(source, `${title} with ${counted(names.length, 'server')}: ${listOf(names)}`);
   if (cluster === null && !isMultiAz) return;
   draft.set(['dns', 'endpoint'], { ...ENDPOINT });
   draft.connect = 'dns.endpoint';
   if (cluster !== null && names.length > 1)
-    draft.set(['dns', 'reader'], { ...ENDPOINT, readers: names });
+    draft.set(['dns', 'reader'], { ...ENDPOINT, readers: names.slice(0, servers.length) });
 }

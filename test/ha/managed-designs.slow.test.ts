@@ -1,0 +1,167 @@
+import { describe, expect, it } from 'vitest';
+import { simulate } from '../../src/run/simulate.ts';
+import { worldAt } from '../../src/run/world-at.ts';
+import { load, minimal, problems, warnings } from '../scenario/support.ts';
+
+const S = 1_000_000_000;
+const QUICK = 'health_check_interval: 1, unreachable_threshold: 2';
+const INSTANCE = `rds: {${QUICK}, attachment: 1s}`;
+const CLUSTER = `rds: {${QUICK}, deployment: cluster}`;
+const AURORA = `aurora: {${QUICK}, restart: 1s}`;
+const ALLOYDB = `alloydb: {${QUICK}, startup: 4s}`;
+const CNPG =
+  'cloudnative_pg: {version: 1.29, zone: c, nodeMonitorGracePeriod: 10s, switchoverDelay: 5}';
+const PATRONI = 'patroni: {ttl: 20, loop_wait: 2, retry_timeout: 3}\nkubernetes: {members: [c]}';
+const DNS = 'dns: {db: {ttl: 3s}}';
+
+const group = (run, host) =>
+  `{zone: c, rate: 3/s, run: ${run}, socket_timeout: 2s, ` +
+  `connect: {hosts: [${host}], connect_timeout: 2}}`;
+
+const text = (sections, servers, clients, faults, duration = 30) => `
+duration: ${duration}s
+network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1}}
+postgresql: {shared_buffers: 16MB}
+servers: {${servers}}
+${sections}
+workload:
+  pgbench: {scale: 1}
+  transactions: {write: {builtin: simple-update}, read: {builtin: select-only}}
+  clients: {${clients}}
+faults: [${faults}]
+`;
+
+function run(scenario) {
+  const result = simulate(load(scenario).runs[0]);
+  if ('refused' in result) throw new Error(JSON.stringify(result.refused));
+  expect(result.lawsBroken).toEqual([]);
+  const changes = result.outages.map(({ kind, from, to }) => `${kind} ${from} ${to}`);
+  return { metrics: result.metrics, changes };
+}
+
+const instancesAt = (scenario, seconds) =>
+  worldAt(load(scenario).runs[0], 1, seconds * S).cluster.instances;
+
+describe('read replicas on RDS', () => {
+  const pair = 'main: {zone: a}, own: {zone: b, standby_of: main}';
+  const trio = `${pair}, own2: {zone: c, standby_of: main}`;
+  const replicas = 'r1: {zone: c, standby_of: main, slot: true}, r2: {zone: c, standby_of: r1}';
+  const clients = `app: ${group('write', 'dns.db')}, reports: ${group('read', 'r2')}`;
+  const OFF = '{at: 5s, power_off: main}';
+  const ABSENT = '{at: 2s, for: 14s, power_off: r1}';
+
+  it.each([
+    ['an instance', INSTANCE, pair, OFF],
+    ['a cluster', CLUSTER, trio, OFF],
+    ['an instance, although they were down', INSTANCE, pair, `${ABSENT}, ${OFF}`],
+  ])('follow the new primary of %s', (_, rds, own, faults) => {
+    const scenario = text(`${rds}\n${DNS}`, `${own}, ${replicas}`, clients, faults, 40);
+    const instances = instancesAt(scenario, 39);
+    const [primary, ...others] = [...instances.values()].filter(
+      ({ server }) => server.state === 'primary',
+    );
+    expect([primary.server.name.slice(0, 3), others.length]).toEqual(['own', 0]);
+    expect(primary.syncRep.setting).not.toContain('r1');
+    expect(instances.get('r1').upstream.server.name).toBe(primary.server.name);
+    expect(instances.get('r2').upstream.server.name).toBe('r1');
+    const earlier = instancesAt(scenario, 37).get(primary.server.name).server.wal.flushed.value;
+    expect(instances.get('r2').replay.position.value).toBeGreaterThanOrEqual(earlier);
+  });
+
+  it('serve reads during a failover, and are never promoted', () => {
+    const faults = `{at: 4s, power_off: own}, ${OFF}`;
+    const scenario = text(`${INSTANCE}\n${DNS}`, `${pair}, ${replicas}`, clients, faults);
+    expect(run(scenario).metrics).toMatchObject({
+      'failover.count': 0,
+      'clients.reports.errors': 0,
+    });
+  });
+
+  it('can be named, and must leave the standbys of the deployment', () => {
+    const servers = '{pg1: {}, copy: {standby_of: pg1}, mirror: {standby_of: pg1}}';
+    const { brain } = load(minimal('rds: {read_replicas: [copy]}', servers)).scenario;
+    expect(brain).toMatchObject({ idle: ['mirror'], readReplicas: ['copy'] });
+    const refused = (list) => problems(minimal(`rds: {read_replicas: ${list}}`, servers)).join();
+    expect(refused('[copy, mirror]')).toContain('found 0');
+    expect(refused('[pg1, copy]')).toContain('not a standby');
+    const below = '{pg1: {}, pg2: {standby_of: pg1}, pg3: {standby_of: pg2}}';
+    expect(problems(minimal('rds: {}', below)).join()).toContain('runs no Postgres');
+  });
+});
+
+describe('the one address of an AlloyDB instance', () => {
+  const servers = 'n1: {zone: a}, n2: {zone: b, standby_of: n1}, pool: {zone: c, standby_of: n1}';
+
+  it('does not lead to a former active node, while the read pool serves reads', () => {
+    const clients = `app: ${group('write', 'dns.db')}, reports: ${group('read', 'pool')}`;
+    const sections = `${ALLOYDB}\ndns: {db: {ttl: 1s, update: 10s}}`;
+    const result = run(text(sections, servers, clients, '{at: 3s, for: 7s, power_off: n1}'));
+    expect(result.changes).toEqual(['failover n1 n2']);
+    expect(result.metrics['errors.25006'] ?? 0).toBe(0);
+    expect(result.metrics['clients.reports.errors']).toBe(0);
+  });
+
+  it('warns of clients of the standby node', () => {
+    const scenario = text(ALLOYDB, servers, `reports: ${group('read', 'n2')}`, '');
+    expect(warnings(scenario).join()).toContain('takes no connections');
+  });
+});
+
+describe('shards on managed services and operators', () => {
+  const pairs = 'db: {zone: a, replicas: 2}, s: {zone: b, replicas: 2, standby_of: db}';
+  const trios = `${pairs}, t: {zone: c, replicas: 2, standby_of: db}`;
+  const app = 'app: {zone: c, count: 2, rate: 4/s, run: write, socket_timeout: 2s}';
+
+  it.each([
+    [INSTANCE, pairs],
+    [CLUSTER, trios],
+    [AURORA, pairs],
+    [ALLOYDB, pairs],
+    [CNPG, pairs],
+  ])('fail over one by one under %s', (manager, servers) => {
+    const sections = `${manager}\nshards: {servers: [db], by: hash, key: aid}`;
+    const result = run(text(sections, servers, app, '{at: 5s, power_off: db-2}', 40));
+    expect(result.changes).toEqual([expect.stringMatching(/^failover db-2 [st]-2$/)]);
+    expect(result.metrics['split_brain.duration']).toBe(0);
+  });
+
+  it.each([
+    [CNPG, 'cloudnative_pg.rw', 'cloudnative_pg.db-2-rw'],
+    [PATRONI, 'patroni.primary', 'patroni.db-2-primary'],
+  ])('have a service for each primary under %s', (manager, first, second) => {
+    const clients = `one: ${group('write', first)}, two: ${group('write', second)}`;
+    const scenario = text(manager, pairs, clients, '{at: 5s, power_off: db-2}', 50);
+    const { metrics, changes } = run(scenario);
+    expect(changes).toEqual(['failover db-2 s-2']);
+    expect(metrics['clients.one.errors']).toBe(0);
+    expect(instancesAt(scenario, 49).get('s-2').server.backends.size).toBeGreaterThan(0);
+  });
+
+  it.each([INSTANCE, AURORA, ALLOYDB])('exclude Citus under %s', (manager) => {
+    const sections = `${manager}\ncitus: {coordinator: db-1, workers: [db-2]}`;
+    const result = simulate(load(text(sections, pairs, app, '')).runs[0]);
+    expect(JSON.stringify(result)).toContain('does not offer the Citus extension');
+  });
+});
+
+describe("Patroni's replica service", () => {
+  const servers =
+    'pg1: {zone: a}, pg2: {zone: b, standby_of: pg1}, pg3: {zone: c, standby_of: pg1}';
+  const reports = `reports: ${group('read', 'patroni.replica').replace('{', '{count: 8, ')}`;
+
+  it('leads to running replicas only', () => {
+    const scenario = text(PATRONI, servers, reports, '{at: 3s, power_off: pg2}', 70);
+    const sessions = (at) =>
+      [...instancesAt(scenario, at).values()].map((i) => i.server.backends.size);
+    expect(sessions(2)[0]).toBe(0);
+    expect(sessions(69)).toEqual([0, 0, 8]);
+  });
+
+  it('needs Kubernetes', () => {
+    const scenario = text('patroni: {}\netcd: {members: [c]}', servers, '', '').replace(
+      'clients: {}',
+      'clients: {app: {run: read, connect: patroni.replica}}',
+    );
+    expect(problems(scenario).join()).toContain('if its DCS is `kubernetes`');
+  });
+});
