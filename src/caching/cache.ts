@@ -85,7 +85,10 @@ export class Cache {
   /** Stores a value. `write`, if given, is queued in the same atomic step. */
   set(from: Host, value: Value, write: DeferredWrite | null = null): Calling<true> {
     return this.call(from, value.bytes, this.settings.timeout, () => {
-      if (!this.primary.keys.makeSpace(value, (row) => this.evicted(row))) return undefined;
+      if (!this.primary.keys.makeSpace(value, (row) => this.evicted(row))) {
+        this.counts.rejectedWrites++;
+        return undefined;
+      }
       this.change({ kind: 'set', value, at: this.sim.now });
       if (write !== null) this.enqueue(write);
       return true;

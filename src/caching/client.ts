@@ -9,6 +9,7 @@ import {
   changedKeys,
   changesExistingRows,
   readsTables,
+  unsharded,
   whyUncacheable,
 } from './keys.ts';
 import { Value } from './keyspace.ts';
@@ -36,7 +37,8 @@ export class CacheClient {
   }
 
   /** Runs before a statement. Returns true if the cache has answered it in place of Postgres. */
-  *intercept(statement: Statement, inBlock: boolean): Answering {
+  *intercept(routed: Statement, inBlock: boolean): Answering {
+    const statement = unsharded(routed);
     const { counts, settings } = this.cache;
     const { relation, verb, key } = statement;
     const isCached = relation !== null && this.tables.has(relation);
@@ -46,7 +48,7 @@ export class CacheClient {
       if (isSimple) isAnswered = yield* this.read(statement);
       else counts.uncachedReads++;
     } else if (isSimple && verb === 'update' && settings.pattern === 'write-behind') {
-      isAnswered = yield* this.defer(statement);
+      isAnswered = yield* this.defer(routed);
     } else if (isCached && key > 0 && verb === 'update' && settings.pattern === 'write-through') {
       yield* this.writeThrough(statement);
       counts.statements++;
@@ -61,7 +63,7 @@ export class CacheClient {
   /** Records statements that go to Postgres without a look at the cache. */
   bypass(statements: readonly Statement[]): void {
     this.cache.counts.uncachedReads += statements.filter(readsTables).length;
-    for (const statement of statements) this.noteSent(statement);
+    for (const statement of statements) this.noteSent(unsharded(statement));
   }
 
   /** Records a statement that goes to Postgres, so that the rows it changes are invalidated. */
@@ -151,7 +153,7 @@ export class CacheClient {
   /** Queues a write in the cache. Returns false if that failed, so that it goes to Postgres. */
   private *defer(statement: Statement): Answering {
     const { cache, session, host } = this;
-    const value = this.valueOf(statement);
+    const value = this.valueOf(unsharded(statement));
     const write: DeferredWrite = {
       session,
       statement,

@@ -20,6 +20,8 @@ export class CacheCounts {
   commands = 0;
   /** Commands that timed out, were refused, or found no free memory. */
   errors = 0;
+  /** Values that were not stored for lack of memory. */
+  rejectedWrites = 0;
   evictions = 0;
   invalidations = 0;
   /** Invalidations that a client or a mesh peer could not deliver. */

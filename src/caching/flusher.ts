@@ -1,8 +1,11 @@
 /** The write-behind worker, which sends queued writes to Postgres in pipelined transactions. */
+import type { Host } from '../hardware/host.ts';
 import type { Endpoint } from '../hardware/tcp.ts';
 import type { Process } from '../kernel/index.ts';
 import { batchOf } from '../postgres/protocol/batch.ts';
 import { CommitRecord, STATEMENT_BYTES, type WireMessage } from '../postgres/protocol/statement.ts';
+import type { ConnectionOptions } from '../routing/libpq.ts';
+import type { Cache } from './cache.ts';
 import type { DeferredWrite } from './node.ts';
 import { CacheWorker } from './worker.ts';
 
@@ -15,6 +18,19 @@ const BATCH_SIZE = 1000;
 const PERMANENT = ['22', '23', '42', 'P0'];
 
 export class Flusher extends CacheWorker {
+  private readonly shardOf: (value: number) => number;
+
+  /** `shardOf` returns the shard of a value of the sharding column. */
+  constructor(
+    cache: Cache,
+    host: Host,
+    target: () => ConnectionOptions,
+    shardOf: (value: number) => number,
+  ) {
+    super(cache, 'flusher', host, [target]);
+    this.shardOf = shardOf;
+  }
+
   protected *work(endpoint: Endpoint<WireMessage>): Process {
     const { cache } = this;
     /** After a permanent error, this many writes are sent singly to find the one that caused it. */
@@ -29,13 +45,31 @@ export class Flusher extends CacheWorker {
         if (cache.primary.queue.size >= BATCH_SIZE) yield cache.sim.hold(cache.settings.timeout);
         continue;
       }
-      const reply = yield* this.flush(endpoint, writes);
-      if (reply?.type === 'error' && PERMANENT.includes(reply.sqlstate.slice(0, 2))) {
-        if (writes.length > 1) singles = writes.length;
-        else this.reject(writes[0]!, reply.sqlstate);
-      } else if (reply?.type === 'complete') cache.dequeue(writes);
-      else return;
+      let hasFailed = false;
+      for (const part of this.transactionsOf(writes)) {
+        const reply = yield* this.flush(endpoint, part);
+        if (reply?.type === 'complete') cache.dequeue(part);
+        else if (reply?.type !== 'error' || reply.fatal) return;
+        else if (!PERMANENT.includes(reply.sqlstate.slice(0, 2))) hasFailed = true;
+        else if (part.length > 1) singles = writes.length;
+        else this.reject(part[0]!, reply.sqlstate);
+      }
+      if (hasFailed) return;
     }
+  }
+
+  /** Divides writes into transactions that need one shard each, so that none commits in part. */
+  private transactionsOf(writes: readonly DeferredWrite[]): DeferredWrite[][] {
+    const byShard = new Map<number | string, DeferredWrite[]>();
+    for (const write of writes) {
+      const { route } = write.statement;
+      let shard: number | string = '';
+      if (route?.kind === 'values') shard = this.shardOf(route.values[0]!);
+      else if (route) shard = route.kind === 'local' ? route.tables.join() : `#${write.value.row}`;
+      if (byShard.has(shard)) byShard.get(shard)!.push(write);
+      else byShard.set(shard, [write]);
+    }
+    return [...byShard.values()];
   }
 
   /** Returns the first writes of the queue; none if the cache cannot be reached. */

@@ -14,6 +14,11 @@ export interface CachedTables {
 /** The most rows of one statement that the application invalidates. */
 const MOST_KEYS = 10_000;
 
+/** Returns a statement with the keys that the application knows, not those of a shard. */
+export function unsharded(statement: Statement): Statement {
+  return statement.route?.whole() ?? statement;
+}
+
 export function readsTables({ verb, relation, details }: Statement): boolean {
   return verb === 'select' && (relation !== null || (details?.rows ?? null) !== null);
 }

@@ -76,7 +76,7 @@ export class Keyspace {
     this.expire();
     const entry = this.byRow.get(row);
     if (entry === undefined) return null;
-    if (this.limits.policy === 'allkeys-lfu') this.countAccess(entry);
+    if (this.limits.policy.endsWith('lfu')) this.countAccess(entry);
     entry.usedAt = this.clock.now;
     return entry.value;
   }
@@ -151,9 +151,10 @@ export class Keyspace {
   }
 
   private chooseVictim(): Entry {
+    if (this.limits.policy.endsWith('random')) return this.sample();
     const pool = this.candidates.filter(({ index }) => index >= 0);
     for (let i = 0; i < SAMPLES; i++) {
-      const entry = this.entries[this.random.integer(0, this.entries.length - 1)]!;
+      const entry = this.sample();
       if (!pool.includes(entry)) pool.push(entry);
     }
     pool.sort((a, b) => this.worth(a) - this.worth(b));
@@ -161,10 +162,14 @@ export class Keyspace {
     return pool[0]!;
   }
 
+  private sample(): Entry {
+    return this.entries[this.random.integer(0, this.entries.length - 1)]!;
+  }
+
   /** The entry with the lowest worth is evicted first. */
   private worth(entry: Entry): number {
     const { policy } = this.limits;
-    if (policy === 'allkeys-lfu') return this.decayed(entry);
+    if (policy.endsWith('lfu')) return this.decayed(entry);
     return policy === 'volatile-ttl' ? entry.storedAt : entry.usedAt;
   }
 

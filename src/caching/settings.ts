@@ -6,7 +6,10 @@ export const POLICIES = [
   'noeviction',
   'allkeys-lru',
   'allkeys-lfu',
+  'allkeys-random',
   'volatile-lru',
+  'volatile-lfu',
+  'volatile-random',
   'volatile-ttl',
 ] as const;
 

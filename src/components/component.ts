@@ -135,6 +135,8 @@ export interface Endpoint {
   readonly balances?: true;
   /** Set if the transactions of one client connection may use different server connections. */
   readonly multiplexes?: boolean;
+  /** For a router: the target through which it reaches a cluster, by its first primary. */
+  readonly branches?: ReadonlyMap<string, NonNullable<Endpoint['next']>>;
   /** Set if a fault changes `next` during the run. */
   readonly isRepointed?: boolean;
   /** The first primary of the only cluster that it leads to, if the file names one. */

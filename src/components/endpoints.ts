@@ -55,8 +55,7 @@ export function endpointsRead(
 function withFollowing(endpoints: ReadonlyMap<string, Endpoint>, first: readonly string[]) {
   const names = new Set(first);
   for (const name of names) {
-    const next = endpoints.get(name)?.next;
-    if (next !== undefined) for (const each of namesIn(next.target)) names.add(each);
+    for (const each of onwardTargets(endpoints.get(name)).flatMap(namesIn)) names.add(each);
   }
   return names;
 }
@@ -88,9 +87,14 @@ export function destinationOf(scenario: Scenario, name: string): Destination {
 }
 
 /** Returns the servers and endpoints that a target names. */
-function hostsIn(target: ConnectTarget): readonly string[] {
+export function hostsIn(target: ConnectTarget): readonly string[] {
   if (target.kind === 'server') return [target.server];
   return target.kind === 'group' ? target.servers : namesIn(target);
+}
+
+/** Returns the targets to which an endpoint passes writes on. */
+export function onwardTargets({ next, branches }: Endpoint = {}): ConnectTarget[] {
+  return [...(next ? [next] : []), ...(branches?.values() ?? [])].map(({ target }) => target);
 }
 
 /** Returns the target of each client group. */
@@ -103,7 +107,7 @@ export function unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Find
   const targets = runs.flatMap((run) => [
     ...clientTargets(run),
     ...COMPONENTS.flatMap((each) => each.connectsTo?.(run) ?? []),
-    ...[...endpointsOf(run).values()].flatMap(({ next }) => next?.target ?? []),
+    ...[...endpointsOf(run).values()].flatMap((each) => onwardTargets(each)),
   ]);
   const reads = runs.flatMap((run) => [...endpointsOf(run).values()].flatMap((e) => e.reads ?? []));
   const used = new Set([...targets.flatMap(namesIn), ...reads]);

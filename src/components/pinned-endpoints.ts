@@ -1,8 +1,9 @@
 /** Warns about poolers and routers that would stay with a former primary after a failover. */
 import type { Scenario } from '../scenario/model.ts';
 import type { Finding } from '../scenario/problem.ts';
+import { firstPrimary } from '../scenario/resolve/servers.ts';
 import type { Endpoint } from './component.ts';
-import { clientTargets, endpointsOf, endpointsUsed, namesIn } from './endpoints.ts';
+import { clientTargets, endpointsOf, endpointsUsed, namesIn, onwardTargets } from './endpoints.ts';
 import { managerOf } from './managers/catalog.ts';
 
 /** Returns the only server to which an endpoint passes writes; null if it has a choice. */
@@ -30,22 +31,23 @@ export function pinnedEndpoints(scenario: Scenario): Finding[] {
   const endpoints = endpointsOf(scenario);
   const ofClients = clientTargets(scenario);
   const used = [...endpointsUsed(scenario, ofClients)];
-  const targets = [
-    ...ofClients,
-    ...used.flatMap((name) => endpoints.get(name)?.next?.target ?? []),
-  ];
+  const targets = [...ofClients, ...used.flatMap((name) => onwardTargets(endpoints.get(name)))];
   const withoutAlternative = targets
     .map(namesIn)
     .filter((names) => new Set(names.map((name) => pinnedServer(endpoints.get(name)))).size === 1);
-  const [follower] = [...endpoints].find(([, each]) => each.routingCause && !each.next) ?? [];
-  const remedy = follower
-    ? `name ${follower} instead`
-    : 'add `haproxy`, `dns` or `vip` and name that instead';
   return [...new Set(withoutAlternative.flat())].flatMap((name) => {
     const server = pinnedServer(endpoints.get(name));
     if (server === null || !canFailOver(scenario, server)) return [];
     // A route of the application names the primary by default, which matters only after a fault.
     if (!endpoints.get(name)!.reconnectCauses && scenario.faults.length === 0) return [];
+    const follows = ([, each]: [string, Endpoint]) =>
+      each.routingCause &&
+      !each.next &&
+      (each.cluster ?? firstPrimary(scenario.servers)) === server;
+    const [follower] = [...endpoints].find(follows) ?? [];
+    const remedy = follower
+      ? `name ${follower} instead`
+      : 'add `haproxy`, `dns` or `vip` and name that instead';
     const why =
       `keeps ${name} on ${server} after a failover, so its clients cannot write to the new ` +
       `primary; ${remedy}`;

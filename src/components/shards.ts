@@ -23,8 +23,11 @@ export const shards: Component<
   { readonly kind: 'shards'; readonly name: string }
 > = {
   sections,
-  links: ({ shards: spec }) =>
-    spec ? [{ kind: 'shard', from: 'shards.router', to: spec.nodes }] : [],
+  links: ({ shards: spec }) => {
+    if (spec === null) return [];
+    const to = spec.nodes.filter((node) => !spec.connect.has(node));
+    return [{ kind: 'shard', from: 'shards.router', to }];
+  },
   page: 'routing.md',
   resolve: (resolving) => ({ shards: resolveShards(resolving) }),
   layout({ file }, { groups }) {
@@ -45,12 +48,14 @@ export const shards: Component<
   endpoints: {
     section: 'shards',
     kind: 'shards',
-    isHost: false,
+    isHost: true,
     defaultName: 'router',
+    isOutermost: true,
     names: () => ['router'],
     target: (name) => ({ kind: 'shards', name }),
     nameOf: ({ name }) => name,
-    describe: (scenario) => (scenario.shards ? [['router', { definedAt: ['shards'] }]] : []),
+    describe: ({ shards: spec }) =>
+      spec ? [['router', { definedAt: ['shards'], branches: spec.connect }]] : [],
   },
   events: (file) => (file.shards ? ShardingEvents : null),
   metricSubjects: (fields) => ({ shard_nodes: fields.shards?.nodes ?? [] }),

@@ -33,6 +33,7 @@ export type WarningData =
   | { code: 'dead-connection'; clients: string; server: string; remedy: readonly string[] }
   | { code: 'connection-limit'; server: string; limit: number; refused: number }
   | { code: 'cold-cache'; cache: string; filling: number }
+  | { code: 'full-cache'; cache: string; rejected: number }
   | { code: 'burst-credits'; server: string; resource: 'disk' | 'network'; runOutAt: number }
   | { code: 'before-checkpoint' | 'estimated-write-back'; server: string; demand: number }
   | { code: 'disk-full' | 'wraparound'; server: string }

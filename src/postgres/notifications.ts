@@ -6,9 +6,7 @@
  * Left out: the notification queue and its limit, the trigger's CPU time, and the channels of
  * LISTEN and NOTIFY in scripts, whose sessions receive nothing.
  */
-import type { HeapChange } from './heap/heap-change.ts';
-import type { Table } from './heap/relation.ts';
-import { type RowId, rowId } from './locking/row-locks.ts';
+import type { RowId } from './locking/row-locks.ts';
 import type { Backend } from './protocol/backend.ts';
 import type { Server } from './server.ts';
 import type { Transaction } from './xact/transaction.ts';
@@ -42,13 +40,12 @@ export class Notifications {
     this.listeners.delete(backend);
   }
 
-  /** Runs the table's trigger, if it has one, for a changed row. */
-  fire(transaction: Transaction, table: Table, { kind, row }: HeapChange): void {
-    const { relation } = table.definition;
-    if (kind === 'lock' || kind === 'insert' || !this.triggered.has(relation)) return;
+  /** Runs a relation's trigger, if it has one, for updated or deleted rows. */
+  fire(transaction: Transaction, relation: number, rows: readonly RowId[]): void {
+    if (!this.triggered.has(relation)) return;
     transaction.notifies = true;
     transaction.notifiedRows ??= [];
-    transaction.notifiedRows.push(rowId(relation, row + 1));
+    transaction.notifiedRows.push(...rows);
   }
 
   /** Delivers the notifications of a transaction that ends, if it has committed. */

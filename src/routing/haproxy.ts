@@ -29,6 +29,8 @@ export interface HaproxyOptions {
   readonly agents?: ReadonlyMap<string, HaproxyAgent>;
   /** The servers behind each port, in the order of the configuration. */
   readonly servers: Readonly<Record<FrontendName, readonly HaproxyServerOptions[]>>;
+  /** The servers behind the ports for the primaries of further clusters, by the port's name. */
+  readonly furtherPorts?: ReadonlyMap<string, readonly HaproxyServerOptions[]>;
 }
 
 export class Haproxy {
@@ -38,6 +40,8 @@ export class Haproxy {
   readonly agents: ReadonlyMap<string, HaproxyAgent>;
   running = false;
   private readonly backends: readonly HaproxyBackend[];
+  /** The name of each backend's port. */
+  private readonly ports: readonly string[];
   private readonly newClients: () => HaproxyClients;
 
   constructor(network: Network, events: HaEvents, options: HaproxyOptions) {
@@ -48,7 +52,12 @@ export class Haproxy {
     this.newClients = () => new HaproxyClients(network.sim, settings);
     const shared = { network, events, host, group: this.group, agents: this.agents };
     const context = { ...shared, settings, relayCost };
-    this.backends = FRONTENDS.map((name) => new HaproxyBackend(context, name, servers[name]));
+    const further = [...(options.furtherPorts ?? [])];
+    this.ports = [...FRONTENDS, ...further.map(([name]) => name)];
+    this.backends = [
+      ...FRONTENDS.map((name) => new HaproxyBackend(context, name, servers[name])),
+      ...further.map(([, lines]) => new HaproxyBackend(context, 'primary', lines)),
+    ];
     host.onPowerOff(() => this.stopped('power loss'));
     host.onPowerOn(() => this.start());
   }
@@ -60,8 +69,8 @@ export class Haproxy {
     for (const backend of this.backends) backend.beginInService(clients);
   }
 
-  /** Where clients connect for a role. */
-  target(frontend: FrontendName): Target {
+  /** Where clients connect for a role, or for a further cluster. */
+  target(frontend: string): Target {
     const backend = this.backend(frontend);
     return { host: this.host, listener: () => (this.running ? backend : undefined) };
   }
@@ -111,8 +120,8 @@ export class Haproxy {
     }
   }
 
-  private backend(frontend: FrontendName): HaproxyBackend {
-    return this.backends[FRONTENDS.indexOf(frontend)]!;
+  private backend(frontend: string): HaproxyBackend {
+    return this.backends[this.ports.indexOf(frontend)]!;
   }
 
   /** After a crash the kernel closes the connections; after a power loss they go silent. */

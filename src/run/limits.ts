@@ -17,6 +17,7 @@ export function limitWarnings(run: Run, metrics: Metrics): Warning[] {
     ...connectionLimits(run.scenario, metrics),
     ...sessionLimits(run, metrics),
     ...coldCaches(metrics),
+    ...fullCaches(metrics),
   ];
 }
 
@@ -55,6 +56,20 @@ function sessionLimits({ scenario, warnings }: Run, metrics: Metrics): Warning[]
       `which allows ${formatNumber(count / service)}/s. No server is saturated; raise ` +
       `workload.clients.${name}.count to about ${Math.ceil((offered * service) / COMFORTABLE)}`;
     return { code: 'session-limit', clients: name, sessions: count, text };
+  });
+}
+
+/** Names each cache that rejected new entries because its policy could evict none. */
+function fullCaches(metrics: Metrics): Warning[] {
+  const rejecting = read(metrics).all('caches.<cache>.rejected_writes');
+  return rejecting.flatMap(({ subject: cache, value: rejected }): Warning | [] => {
+    if (rejected === 0) return [];
+    const text =
+      `the cache ${cache} was full and rejected ${formatCount(rejected)} ` +
+      `${rejected === 1 ? 'entry' : 'entries'}. Redis's default policy, noeviction, evicts ` +
+      `nothing, and volatile policies need a ttl; set cache.${cache}.policy to allkeys-lru, or ` +
+      'raise its memory';
+    return { code: 'full-cache', cache, rejected, text };
   });
 }
 

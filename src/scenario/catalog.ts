@@ -86,6 +86,8 @@ export interface EndpointNames<Offered extends { readonly kind: string }> {
   readonly isHost: boolean;
   /** The NAME to which clients without `connect` connect, if the file has the section. */
   readonly defaultName?: string;
+  /** Set if its `defaultName` is preferred, because the other endpoints stand behind it. */
+  readonly isOutermost?: true;
   /** Returns each NAME of a file that has the section. */
   names(file: ScenarioFile): readonly string[];
   target(name: string): Offered;

@@ -12,6 +12,9 @@ import {
 /** A node could not be reached, or its connection broke. Nothing has been committed there. */
 export const NODE_FAILED = errorOf('08006', 'connection to the remote node failed');
 
+/** No connection of a node's pool became free in time. */
+export const POOL_EXHAUSTED = errorOf('53300', 'timed out waiting for a connection to the shard');
+
 /**
  * A node's connection broke while it was committing. The error is fatal: the router ends the
  * client's session, so that the client counts the outcome as unknown.

@@ -19,7 +19,8 @@ import {
   type WireMessage,
 } from '../postgres/protocol/statement.ts';
 import { type ConnectionOptions, cancel, open, type Serving } from '../routing/libpq.ts';
-import { NODE_FAILED, OUTCOME_UNKNOWN } from './commands.ts';
+import { NODE_FAILED, OUTCOME_UNKNOWN, POOL_EXHAUSTED } from './commands.ts';
+import type { NodePool } from './node-pool.ts';
 import type { ShardedDatabase } from './nodes.ts';
 
 const TERMINATE: WireMessage = { type: 'terminate' };
@@ -32,7 +33,9 @@ export interface RouterProcess {
   /** Open connections are kept in this set, for the owner to close if it crashes. */
   readonly endpoints: Set<Endpoint<WireMessage>>;
   /** The session settings and the role with which connections start. */
-  readonly startup?: Pick<ConnectionOptions, 'settings' | 'user'>;
+  readonly startup?: Pick<ConnectionOptions, 'settings' | 'user'> | undefined;
+  /** The pool of each node, if sessions share their connections. */
+  readonly pools?: readonly NodePool[] | undefined;
 }
 
 export class NodeConnection {
@@ -45,6 +48,8 @@ export class NodeConnection {
   inBlock = false;
   hasWritten = false;
   endpoint: Endpoint<WireMessage> | null = null;
+  /** The pool that has lent the connection. */
+  pool: NodePool | null = null;
   /** The server and its backend key, once connected. */
   serving: Serving | null = null;
   /** The statement that awaits a reply, and those to send after it, one per round trip. */
@@ -62,6 +67,8 @@ const NONE: readonly NodeConnection[] = [];
 export class NodeConnections {
   /** Called when a connection ends, for whatever reason. */
   onClose: (connection: NodeConnection) => void = () => {};
+  /** The session settings and the role with which connections start. */
+  startup: RouterProcess['startup'];
   private readonly database: ShardedDatabase;
   private readonly owner: RouterProcess;
   private readonly inbox: Mailbox<Packet<WireMessage>>;
@@ -72,6 +79,7 @@ export class NodeConnections {
   constructor(database: ShardedDatabase, owner: RouterProcess) {
     this.database = database;
     this.owner = owner;
+    this.startup = owner.startup;
     this.inbox = new Mailbox(database.network.sim);
   }
 
@@ -85,7 +93,7 @@ export class NodeConnections {
   connect(node: number): NodeConnection {
     const connection = new NodeConnection(node, this.database.network.sim.now);
     this.byNode.set(node, [...(this.byNode.get(node) ?? NONE), connection]);
-    this.database.counts.connections++;
+    if (this.owner.pools === undefined) this.database.counts.connections++;
     this.owner.host.spawn(this.opening(connection), this.owner.group);
     return connection;
   }
@@ -156,6 +164,21 @@ export class NodeConnections {
       for (const each of connections) this.close(each);
   }
 
+  /** Returns the idle connections to their pools. Call it between transactions. */
+  returnToPools(): void {
+    if (this.owner.pools === undefined) return;
+    this.receive();
+    for (const connection of [...this.byEndpoint.values()]) {
+      const { state, endpoint, serving, pool } = connection;
+      if (state !== 'idle') continue;
+      this.byEndpoint.delete(endpoint!);
+      this.owner.endpoints.delete(endpoint!);
+      connection.endpoint = connection.pool = null;
+      this.discard(connection);
+      pool!.release({ endpoint: endpoint!, serving });
+    }
+  }
+
   /** Handles the packets that have arrived. */
   receive(): void {
     for (let packet = this.inbox.take(); packet !== undefined; packet = this.inbox.take()) {
@@ -169,13 +192,12 @@ export class NodeConnections {
   }
 
   private *opening(connection: NodeConnection): Process {
-    const { network, nodes } = this.database;
-    const { host, random, endpoints } = this.owner;
-    const inbox = new Mailbox<Packet<WireMessage>>(network.sim);
-    const options = { ...nodes[connection.node]!.connection(), ...this.owner.startup };
-    const opened = yield* open(network, host, inbox, options, random, (serving) => {
-      connection.serving = serving;
-    });
+    const { endpoints, pools } = this.owner;
+    const pool = pools?.[connection.node] ?? null;
+    if (pool !== null && !(yield* this.borrow(connection, pool))) return;
+    const idle = pool?.takeIdle();
+    if (idle) connection.serving = idle.serving;
+    const opened = idle?.endpoint ?? (yield* this.open(connection));
     if ('failure' in opened) {
       if (connection.state !== 'closed') this.fail(connection);
     } else if (connection.state === 'closed') opened.close();
@@ -187,6 +209,33 @@ export class NodeConnections {
       this.proceed(connection);
     }
     this.wake();
+  }
+
+  /** Waits for the pool. Returns false if that timed out, or the connection is no longer needed. */
+  private *borrow(connection: NodeConnection, pool: NodePool) {
+    const isLent = yield* pool.acquire();
+    if (connection.state === 'closed') {
+      if (isLent) pool.release(null);
+      return false;
+    }
+    if (isLent) connection.pool = pool;
+    else {
+      this.discard(connection);
+      this.finish(connection, POOL_EXHAUSTED);
+      this.wake();
+    }
+    return isLent;
+  }
+
+  private open(connection: NodeConnection) {
+    const { network, nodes, counts } = this.database;
+    const { host, random, pools } = this.owner;
+    if (pools !== undefined) counts.connections++;
+    const inbox = new Mailbox<Packet<WireMessage>>(network.sim);
+    const options = { ...nodes[connection.node]!.connection(), ...this.startup };
+    return open(network, host, inbox, options, random, (serving) => {
+      connection.serving = serving;
+    });
   }
 
   private transmit(connection: NodeConnection, statement: Statement): void {
@@ -229,6 +278,8 @@ export class NodeConnections {
       this.byEndpoint.delete(endpoint);
       this.owner.endpoints.delete(endpoint);
     }
+    connection.pool?.release(null);
+    connection.pool = null;
     this.onClose(connection);
   }
 }

@@ -36,6 +36,21 @@ describe('closed forms', () => {
   });
 });
 
+describe('a cache that is too small', () => {
+  const clients = { readers: { count: 2, rate: '100/s', run: 'read' } };
+  const outcome = (policy: object) => {
+    const cache = { memory: '10kB', entry_size: '1kB', ...policy };
+    const { result, of } = run({ cache, clients, more: { duration: '3s' } });
+    const isFull = result.codedWarnings?.some(({ code }) => code === 'full-cache') ?? false;
+    return { isFull, evicts: of('cache.evictions') > 0 };
+  };
+
+  it('rejects new entries by default, with a warning', () => {
+    expect(outcome({})).toEqual({ isFull: true, evicts: false });
+    expect(outcome({ policy: 'allkeys-lru' })).toEqual({ isFull: false, evicts: true });
+  });
+});
+
 describe('eviction under Zipf-distributed reads', () => {
   const [KEYS, CAPACITY, READS] = [2000, 200, 100_000];
   const weights = Array.from({ length: KEYS }, (_, i) => (i + 1) ** -0.9);
@@ -77,6 +92,15 @@ describe('eviction under Zipf-distributed reads', () => {
   it('volatile-ttl follows the approximation for FIFO', () => {
     const fifo = che((load) => load / (1 + load));
     expect(Math.abs(hitRatio('volatile-ttl', 1e9) - fifo)).toBeLessThan(0.015);
+  });
+
+  it('random eviction has the hit ratio of FIFO', () => {
+    const fifo = che((load) => load / (1 + load));
+    expect(Math.abs(hitRatio('allkeys-random') - fifo)).toBeLessThan(0.015);
+  });
+
+  it.each(['lfu', 'random'] as const)('volatile-%s is allkeys when all keys expire', (how) => {
+    expect(hitRatio(`volatile-${how}`, 1e9)).toBe(hitRatio(`allkeys-${how}`));
   });
 
   it('LFU lies between LRU and holding the most popular keys', () => {

@@ -31,6 +31,11 @@ const rebalance = section('rebalance', {
   ),
 });
 
+const pool = section('pool', {
+  size: count(1).describe('the most connections to one server, which all sessions share'),
+  timeout: optional(duration, 'how long a statement waits for a connection; default 30s'),
+});
+
 const residency = section('residency', {
   regions: optional(
     z.record(z.string(), oneOrMore(name)),
@@ -70,6 +75,12 @@ export const schema = section('shards', {
     z.record(z.string(), name),
     'the server of each table that has no sharding column; default the first of `servers`',
   ),
+  connect: optional(
+    z.record(z.string(), text),
+    'for each server, the pooler, proxy or name through which the router reaches it; default ' +
+      'the current primary of its cluster, with no delay after a failover',
+  ),
+  pool: optional(pool, 'a pool for each server in each router; default a connection per session'),
   commit: optional(
     word('best-effort', 'two-phase'),
     'how a transaction that wrote to several servers commits; default best-effort',

@@ -1,9 +1,11 @@
 /** Resolves the `shards` section to a shard map and a plan for resharding. */
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { Resolving } from '../../scenario/catalog.ts';
+import type { ConnectTarget } from '../../scenario/model.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';
+import type { NodePoolOptions } from '../../sharding/node-pool.ts';
 import {
   byDirectory,
   byHash,
@@ -32,6 +34,9 @@ export interface ShardsSpec {
   /** The server of each shard at the start. */
   readonly placement: readonly string[];
   readonly tables: ReadonlyMap<string, string>;
+  /** The servers that the router does not reach directly, each with its target and key. */
+  readonly connect: ReadonlyMap<string, { readonly target: ConnectTarget; readonly path: Path }>;
+  readonly pool: NodePoolOptions | null;
   readonly commit: 'best-effort' | 'two-phase';
   readonly recoveryInterval: Nanoseconds;
   readonly rebalance: RebalanceSpec | null;
@@ -85,6 +90,8 @@ export function resolveShards(resolving: Resolving): ShardsSpec | null {
     keys,
     placement: [...before, ...keysBefore],
     tables,
+    connect: targetsOf(resolving, given, nodes),
+    pool: given.pool ? { size: given.pool.size, timeout: given.pool.timeout ?? 30 * SECOND } : null,
     commit: given.commit ?? 'best-effort',
     recoveryInterval: given.recovery_interval ?? 10 * SECOND,
     rebalance: rebalance
@@ -139,6 +146,7 @@ function checkKeys({ context, duration }: Resolving, given: ShardsSection): void
       ['shards', 'rebalance', 'at'],
       'is after the end of the run; no shard moves',
     );
+  if (given.pool?.timeout === 0) problem(['pool', 'timeout'], 'must be greater than 0');
   checkInterval(context, ['shards', 'recovery_interval'], given.recovery_interval, duration);
   const unordered = ranges?.findIndex((bound, i) => i > 0 && bound <= ranges[i - 1]!) ?? -1;
   if (unordered > 0) problem(['ranges', unordered], 'must be greater than the bound before it');
@@ -193,6 +201,20 @@ function directoryOf(
       );
   }
   return found;
+}
+
+function targetsOf(
+  { context, targets }: Resolving,
+  { connect = {} }: ShardsSection,
+  nodes: readonly string[],
+): ShardsSpec['connect'] {
+  return new Map(
+    Object.entries(connect).map(([server, text]) => {
+      const path = ['shards', 'connect', server];
+      if (!nodes.includes(server)) unknownName(context, path, server, 'a server of a shard', nodes);
+      return [server, { target: targets.read(path, text), path }];
+    }),
+  );
 }
 
 function allowedRegions(

@@ -11,10 +11,12 @@ import { toSeconds } from '../../kernel/time.ts';
 import { cacheFamily } from '../../measure/metrics/routing/caches.ts';
 import type { Table } from '../../postgres/heap/relation.ts';
 import { rowId } from '../../postgres/locking/row-locks.ts';
+import type { ConnectionOptions } from '../../routing/libpq.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Built, Sheet, Site } from '../component.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { firstCluster, killable } from '../helpers.ts';
+import { shardFunction, writablePrimaries } from './primaries.ts';
 import type { CacheSpec } from './section.ts';
 import { cacheOf, holds } from './users.ts';
 
@@ -24,12 +26,13 @@ export const INFO_REPLICATION = 'INFO replication';
 const ENTRY_OVERHEAD = 64;
 export function build(site: Site, scenario: Scenario): Built {
   if (scenario.caches.size === 0) return {};
-  const { primary, members } = firstCluster(site, scenario);
+  const { primary } = firstCluster(site, scenario);
+  const members = [...site.cluster.instances.values()];
   const tables = () => primary.server.storage.tables;
   const daemons = new Map<string, Program>();
   const caches = new Map<string, Cache>();
   for (const spec of scenario.caches.values()) {
-    const cache = start(site, spec, daemons);
+    const cache = start(site, scenario, spec, daemons);
     caches.set(spec.name, cache);
     if (spec.settings.invalidate !== 'notify') continue;
     for (const { definition } of tables().filter((table) => holds(spec, table.definition))) {
@@ -59,7 +62,12 @@ export function build(site: Site, scenario: Scenario): Built {
 }
 
 /** Starts a cache and adds its processes to `daemons`. */
-function start(site: Site, spec: CacheSpec, daemons: Map<string, Program>): Cache {
+function start(
+  site: Site,
+  scenario: Scenario,
+  spec: CacheSpec,
+  daemons: Map<string, Program>,
+): Cache {
   const { name, settings, sharesHost } = spec;
   const hosts = spec.hosts.map((each) => site.hosts.get(each)!);
   const cache = new Cache(site.network, { name, settings, hosts, sharesHost });
@@ -71,12 +79,21 @@ function start(site: Site, spec: CacheSpec, daemons: Map<string, Program>): Cach
   }
   const connection = () => site.connectionTo(spec.connect);
   for (const part of workersOf(spec)) {
-    const Worker = part === 'listener' ? Listener : Flusher;
-    const worker = new Worker(cache, part, site.hosts.get(workerHost(spec))!, connection);
+    const host = site.hosts.get(workerHost(spec))!;
+    const worker =
+      part === 'listener'
+        ? new Listener(cache, part, host, listenedTargets(site, scenario) ?? [connection])
+        : new Flusher(cache, host, connection, shardFunction(scenario));
     worker.start();
     daemons.set(`cache.${name}.${part}`, killable(worker));
   }
   return cache;
+}
+
+/** Notifications stay on the server that commits, so each of several primaries needs a LISTEN. */
+function listenedTargets(site: Site, scenario: Scenario): (() => ConnectionOptions)[] | null {
+  const all = writablePrimaries(scenario).map((name) => site.connectionToPrimaryOf(name));
+  return all.length === 0 ? null : all.map((options) => () => options);
 }
 
 export function workersOf({ settings }: CacheSpec): ('listener' | 'flusher')[] {

@@ -3,6 +3,7 @@ import {
   changedKeys,
   changesExistingRows,
   readsTables,
+  unsharded,
   whyUncacheable,
 } from '../../caching/keys.ts';
 import { Random } from '../../kernel/index.ts';
@@ -14,6 +15,7 @@ import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { buildScripts, readScripts, tablesOf } from '../../scenario/scripts.ts';
 import type { Script } from '../../workload/script.ts';
 import { workersOf } from './build.ts';
+import { writablePrimaries } from './primaries.ts';
 import type { CacheSpec } from './section.ts';
 import { cacheOf, holds } from './users.ts';
 
@@ -62,7 +64,30 @@ export function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
     const rereads = users.some(({ reread }) => reread > 0);
     const isIdle =
       file.cache?.[spec.name]?.flush_interval && spec.settings.pattern !== 'write-behind';
+    const notifies = spec.settings.invalidate === 'notify';
+    const flushes = spec.settings.pattern === 'write-behind';
+    const listensEverywhere = notifies && writablePrimaries(scenario).length > 0;
+    const flushedTo = flushes && spec.connect.kind === 'server' ? spec.connect.server : null;
+    const flushedCluster = scenario.servers.get(flushedTo ?? '')?.primary ?? '';
+    const shardServers = scenario.shards?.nodes ?? scenario.citus?.workers ?? [];
     return [
+      ...warn(
+        listensEverywhere && !flushes && file.cache?.[spec.name]?.connect,
+        'ignored-key',
+        '`connect` has no effect, because the listener connects to every primary',
+      ),
+      ...warn(
+        notifies && (scenario.citus || scenario.shards?.commit === 'two-phase'),
+        'likely-mistake',
+        'Postgres cannot prepare a transaction that has run NOTIFY, so one that changes cached ' +
+          'rows and commits in two phases fails with 0A000; use invalidate: on-write',
+      ),
+      ...warn(
+        shardServers.includes(flushedCluster),
+        'likely-mistake',
+        `its flusher sends the writes of all shards to ${flushedTo}; set connect to ` +
+          (scenario.citus?.coordinator ?? 'shards.router'),
+      ),
       ...notes.flatMap((why) => warn(true, 'model-limit', why)),
       ...warn(!users.length, 'ignored-key', 'no client group uses it; list one under `clients`'),
       ...warn(
@@ -80,7 +105,8 @@ function omissions(scenario: Scenario, spec: CacheSpec, script: Script): Set<str
   const tables = tablesIn(scenario);
   const { pattern, invalidate } = spec.settings;
   const found = new Set<string>();
-  for (const { statement, inBlock, isBatched } of trialStatements(script)) {
+  for (const { statement: routed, inBlock, isBatched } of trialStatements(script)) {
+    const statement = unsharded(routed);
     const { relation, verb } = statement;
     const table = relation && tables[relation.index];
     if (table && !holds(spec, table)) continue;
@@ -91,7 +117,13 @@ function omissions(scenario: Scenario, spec: CacheSpec, script: Script): Set<str
     if (pattern === 'write-behind' && verb === 'update' && why) {
       found.add(`${subject} goes straight to Postgres because it ${why}`);
     }
-    if (invalidate !== 'notify' && invalidate !== 'none' && changedKeys(statement) === null) {
+    if (changedKeys(statement) !== null) continue;
+    if (routed.route?.kind === 'values' || routed.route?.kind === 'all') {
+      found.add(
+        `${subject} names no keys of a sharded table, so it invalidates nothing and ` +
+          'cache.stale_reads does not count the entries that it outdates',
+      );
+    } else if (invalidate !== 'notify' && invalidate !== 'none') {
       found.add(`${subject} invalidates nothing because it names no keys; use invalidate: notify`);
     }
   }

@@ -39,7 +39,7 @@ const schema = named(
         'a trigger and a listener (notify), or the writer in every cache with `mesh`; default ' +
         'on-write',
     ),
-    policy: optional(word(...POLICIES), 'the eviction policy; default allkeys-lru'),
+    policy: optional(word(...POLICIES), 'maxmemory-policy; default noeviction, as in Redis'),
     clients: optional(
       oneOrMore(name),
       'the client groups that use it; by default a group uses the nearest cache that lists none',
@@ -60,7 +60,8 @@ const schema = named(
     connect: optional(
       text,
       'the connection target of the listener and of the write-behind flusher; default that of ' +
-        'clients without `connect`',
+        'clients without `connect`. On shards, Citus and multi-primary, the listener connects to ' +
+        'every primary instead',
     ),
     replica: optional(
       section('replica', {
@@ -130,7 +131,7 @@ export function resolveCaches({ context, hosts, targets }: Resolving) {
       settings: {
         pattern: given.pattern ?? 'cache-aside',
         invalidate: given.invalidate ?? 'on-write',
-        policy: given.policy ?? 'allkeys-lru',
+        policy: given.policy ?? 'noeviction',
         ttl: given.ttl || null,
         memoryBytes: given.memory || host.machine.memoryBytes,
         commandTime: Math.round(SECOND / (given.capacity ?? DEFAULT_CAPACITY)),

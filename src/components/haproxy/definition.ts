@@ -18,7 +18,7 @@ import type { Resolving } from '../../scenario/catalog.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import { naturalEntries } from '../../scenario/natural-order.ts';
 import type { Path } from '../../scenario/problem.ts';
-import type { Context } from '../../scenario/resolve/context.ts';
+import { type Context, unknownName } from '../../scenario/resolve/context.ts';
 import type { Hosts } from '../../scenario/resolve/hosts.ts';
 import { clusterOnly } from '../../scenario/resolve/managed-cluster.ts';
 import { firstPrimary, type Servers } from '../../scenario/resolve/servers.ts';
@@ -39,6 +39,8 @@ export interface HaproxySpec extends RoutedCluster {
   /** Null if HAProxy runs on a cost-free host. */
   readonly host: string | null;
   readonly settings: HaproxySettings;
+  /** The first primaries of the clusters that have a port of their own name. */
+  readonly clusters: readonly string[];
   /** The servers marked `backup`, in both backends. */
   readonly backups: readonly string[];
   /** Each server's `weight` (default 1). A server with weight 0 receives no connections. */
@@ -56,7 +58,7 @@ const FRONTENDS = ['primary', 'replica'] as const;
 export const haproxy: Component<
   typeof sections,
   { readonly haproxy: HaproxySpec | null },
-  { readonly kind: 'haproxy'; readonly frontend: FrontendName }
+  { readonly kind: 'haproxy'; readonly frontend: string }
 > = {
   sections,
   links({ haproxy: spec, servers }) {
@@ -80,13 +82,10 @@ export const haproxy: Component<
     kind: 'haproxy',
     isHost: true,
     defaultName: 'primary',
-    names: () => FRONTENDS,
-    target: (name) => ({ kind: 'haproxy', frontend: name as FrontendName }),
+    names: (file) => [...FRONTENDS, ...(file.haproxy?.clusters ?? [])],
+    target: (name) => ({ kind: 'haproxy', frontend: name }),
     nameOf: ({ frontend }) => frontend,
-    describe: ({ haproxy: spec }) =>
-      spec === null
-        ? []
-        : [...frontends(spec)].map(([name, each]) => [name, { ...each, cluster: spec.cluster }]),
+    describe: ({ haproxy: spec }) => (spec === null ? [] : ports(spec)),
   },
   daemons({ haproxy: spec }) {
     if (spec === null) return [];
@@ -149,6 +148,7 @@ function resolve(resolving: Resolving): HaproxySpec | null {
   const spec = {
     ...place,
     ...routedCluster(resolving, ['haproxy'], given.cluster),
+    clusters: furtherClusters(resolving, given.clusters ?? []),
     settings: { ...settings, ...more },
     backups,
     ...readPoolers(context, targets, given.poolers ?? {}),
@@ -157,6 +157,17 @@ function resolve(resolving: Resolving): HaproxySpec | null {
   };
   if (agentLine !== null) checkAgents(context, agentLine, servers, spec.weights);
   return spec;
+}
+
+function furtherClusters({ context, servers }: Resolving, names: readonly string[]): string[] {
+  const primaries = new Set([...servers.servers.values()].map(({ primary }) => primary));
+  for (const frontend of FRONTENDS) primaries.delete(frontend);
+  for (const [i, name] of names.entries()) {
+    if (primaries.has(name)) continue;
+    const what = 'a primary with a name other than `primary` and `replica`';
+    unknownName(context, ['haproxy', 'clusters', i], name, what, primaries);
+  }
+  return [...new Set(names)];
 }
 
 function readPoolers(
@@ -256,11 +267,16 @@ function hostOf({ host, zone }: HaproxySpec): string {
 function build(site: Site, scenario: Scenario): Built {
   if (scenario.haproxy === null) return {};
   const proxy = start(site, scenario, scenario.haproxy);
+  const names = [...FRONTENDS, ...scenario.haproxy.clusters];
   return {
-    endpoints: new Map(FRONTENDS.map((name) => [`haproxy.${name}`, proxy.target(name)])),
+    endpoints: new Map(names.map((name) => [`haproxy.${name}`, proxy.target(name)])),
     daemons: new Map([['haproxy', { ...killable(proxy), reload: () => proxy.reload() }]]),
     controls: { checkAgent: (server) => proxy.agents.get(server) ?? null },
-    observed: { isProxied: site.usedEndpoints.has('haproxy.primary') },
+    observed: {
+      isProxied: ['primary', ...scenario.haproxy.clusters].some((name) =>
+        site.usedEndpoints.has(`haproxy.${name}`),
+      ),
+    },
   };
 }
 
@@ -305,11 +321,22 @@ function start(
   const { agentLine } = spec;
   const agentOf = ({ server: { name, host } }: Instance, line: string) =>
     [name, new HaproxyAgent(network.sim, host, line)] as const;
+  const portOf = (primary: string) => {
+    const roles = servers.get(primary)!.isUnmanaged ? undefined : cluster.manager?.roleApis;
+    const members = [...clusterOnly(servers, primary, cluster.instances).values()];
+    return members
+      .filter((each) => roles || isPrimary(each) || isBackup(each))
+      .map((each) => ({
+        ...line(each, !roles || isPrimary(each)),
+        check: roles?.get(each.server.name)?.status ?? null,
+      }));
+  };
   const proxy = new Haproxy(network, ha, {
     host,
     settings: spec.settings,
     agents: new Map(agentLine === null ? [] : instances.map((each) => agentOf(each, agentLine))),
     relayCost: spec.host === null ? 0 : RELAY_COST,
+    furtherPorts: new Map(spec.clusters.map((name) => [name, portOf(name)])),
     servers: {
       primary: primaries.map((each) => line(each, !managed || isPrimary(each))),
       replica: replicas.map((each) => ({
@@ -320,6 +347,16 @@ function start(
   });
   proxy.beginInService();
   return proxy;
+}
+
+/** Describes every port. A further cluster's is like `primary`. */
+function ports(spec: HaproxySpec): [string, Endpoint][] {
+  const usual = frontends(spec);
+  const [, primary] = usual[0]!;
+  return [
+    ...usual.map(([name, each]): [string, Endpoint] => [name, { ...each, cluster: spec.cluster }]),
+    ...spec.clusters.map((cluster): [string, Endpoint] => [cluster, { ...primary, cluster }]),
+  ];
 }
 
 function frontends({ settings, poolers, poolerList }: HaproxySpec): [FrontendName, Endpoint][] {

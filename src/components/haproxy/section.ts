@@ -113,6 +113,10 @@ export const schema = section('HAProxy', {
       'here `maxconn` limits the clients of each port',
   ),
   ...clusterKey,
+  clusters: optional(
+    oneOrMore(name),
+    'the primaries of further clusters, such as shards; each cluster gets a port haproxy.NAME',
+  ),
   backup: optional(oneOrMore(name), 'servers that get sessions only while no other server is up'),
   poolers: optional(
     named(text),

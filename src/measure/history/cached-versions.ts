@@ -1,19 +1,36 @@
 /**
  * Finds out whether a value that a cache serves is stale: whether it lacks a write that was
- * acknowledged to its client before the read began, and that the primary still has.
+ * acknowledged to its client before the read began, and that a primary still has. One write may
+ * have copies in several clusters: on the nodes of a reference table, or by logical replication.
  */
 import { FLUSHER_SESSION } from '../../caching/flusher.ts';
 import type { Value } from '../../caching/keyspace.ts';
 import { type Nanoseconds, NEVER } from '../../kernel/time.ts';
 import type { RowId } from '../../postgres/locking/row-locks.ts';
+import type { Lsn } from '../../postgres/lsn.ts';
 import { groupsOfSessions, type Observed } from '../observed.ts';
 import { sees, type View, Visibility, type Writer } from './visibility.ts';
+
+/** A transaction that made a write in one cluster. */
+interface Copy {
+  readonly cluster: number;
+  readonly writer: Writer;
+}
+
+/** A session's snapshot. */
+interface Snapshot {
+  readonly cluster: number;
+  readonly view: View;
+  readonly at: Nanoseconds;
+}
 
 interface Write {
   /** Increases with each write of the run. */
   readonly version: number;
-  /** The transaction in Postgres; null for a deferred write that has none yet. */
-  writer: Writer | null;
+  /** The original first; none for a deferred write that has not been flushed. */
+  copies: Copy[];
+  /** Set if a conflict was resolved in favour of an earlier write. */
+  isOverruled: boolean;
   /** The value in the write-behind queue, for a deferred write. */
   readonly deferred: Value | null;
   /** When its client's script ended. */
@@ -21,7 +38,7 @@ interface Write {
 }
 
 class SessionState {
-  view: View | null = null;
+  snapshot: Snapshot | null = null;
   writes: Write[] = [];
   /** The value that the session has written through and is about to write to Postgres. */
   writing: Value | null = null;
@@ -34,29 +51,37 @@ export class CachedVersions {
   /** Each row's writes in order of version. */
   private readonly writes = new Map<RowId, Write[]>();
   private version = 0;
-  /** The server that was promoted or written to last. */
-  private primary = 0;
+  /** The server of each cluster that was promoted last, or else its first primary. */
+  private readonly primaries: number[] = [];
 
   constructor(run: Observed) {
     const { postgres, workload } = run;
     this.run = run;
     this.visibility = new Visibility(run);
     this.sessions = Array.from(groupsOfSessions(run.groups), () => new SessionState());
-    const first = run.instances.findIndex(({ server }) => server.state === 'primary');
-    const isWatched = (server: number) => run.clusterOf[server] === run.clusterOf[first];
-    this.primary = Math.max(0, first);
+    const { clusterOf, clock } = run;
+    for (const { server } of run.instances) {
+      const cluster = clusterOf[server.index]!;
+      if (server.state === 'primary') this.primaries[cluster] = server.index;
+      this.primaries[cluster] ??= server.index;
+    }
     postgres.promoted.observe((_, server) => {
-      if (isWatched(server)) this.primary = server;
+      this.primaries[clusterOf[server]!] = server;
     });
     postgres.rows.snapshot.observe((server, session) => {
       const own = this.sessions[session];
-      if (own !== undefined) own.view = this.visibility.view(server);
+      if (own === undefined) return;
+      const view = this.visibility.view(server);
+      own.snapshot = { cluster: clusterOf[server]!, view, at: clock.now };
     });
-    postgres.rows.changed.observe((server, session, row, xid) => {
-      if (isWatched(server)) this.changed(session, row, this.visibility.writer(server, xid));
+    postgres.rows.changedWhole.observe((server, session, row, xid, originLsn) => {
+      const copy = { cluster: clusterOf[server]!, writer: this.visibility.writer(server, xid) };
+      if (originLsn > 0) this.applied(row, copy, originLsn);
+      else if (session === FLUSHER_SESSION) this.flushed(row, copy);
+      else this.changed(session, row, copy);
     });
     postgres.rows.undone.observe((server, row, xid) => {
-      if (isWatched(server)) this.undone(row, this.visibility.writer(server, xid));
+      this.undone(row, this.visibility.writer(server, xid));
     });
     const ended = (at: Nanoseconds, session: number) => this.ended(at, session);
     workload.acknowledged.observe(ended);
@@ -67,8 +92,8 @@ export class CachedVersions {
 
   /** Gives a value the version that the session's last snapshot saw. */
   loaded(session: number, value: Value): void {
-    const { view } = this.sessions[session]!;
-    const isSeen = ({ writer }: Write) => view !== null && writer !== null && sees(view, writer);
+    const { snapshot } = this.sessions[session]!;
+    const isSeen = (write: Write) => snapshot !== null && this.isSeen(snapshot, write);
     value.version = this.writes.get(value.row)?.findLast(isSeen)?.version ?? 0;
   }
 
@@ -78,7 +103,7 @@ export class CachedVersions {
   }
 
   deferred(value: Value): void {
-    value.version = this.add(value.row, null, value, this.run.clock.now).version;
+    value.version = this.add(value.row, [], value, this.run.clock.now).version;
   }
 
   /** Returns when the oldest write that the value lacks ended, if before `since`; else null. */
@@ -91,53 +116,84 @@ export class CachedVersions {
       if (writes[middle]!.version > value.version) to = middle;
       else from = middle + 1;
     }
-    const view = this.visibility.view(this.primary);
     for (let i = from; i < writes.length; i++) {
-      const { endedAt, writer, deferred } = writes[i]!;
-      if (endedAt > since) continue;
-      if (deferred ? !deferred.isAbandoned : sees(view, writer!)) return endedAt;
+      const { endedAt, copies, deferred, isOverruled } = writes[i]!;
+      if (endedAt > since || isOverruled) continue;
+      const isKept = deferred ? !deferred.isAbandoned : copies.some((copy) => this.isKept(copy));
+      if (isKept) return endedAt;
     }
     return null;
   }
 
-  private add(row: RowId, writer: Writer | null, deferred: Value | null, endedAt: Nanoseconds) {
-    const write: Write = { version: ++this.version, writer, deferred, endedAt };
+  private isKept({ cluster, writer }: Copy): boolean {
+    return sees(this.visibility.view(this.primaries[cluster]!), writer);
+  }
+
+  private isSeen({ cluster, view, at }: Snapshot, { copies, endedAt }: Write): boolean {
+    const here = copies.filter((copy) => copy.cluster === cluster);
+    if (here.length > 0) return here.some(({ writer }) => sees(view, writer));
+    // A shard that has moved brings its earlier writes along.
+    const wasCopied = this.run.sharded !== undefined && endedAt <= at;
+    return wasCopied && copies.some((copy) => this.isKept(copy));
+  }
+
+  private add(row: RowId, copies: Copy[], deferred: Value | null, endedAt: Nanoseconds): Write {
+    const write = { version: ++this.version, copies, isOverruled: false, deferred, endedAt };
     const writes = this.writes.get(row);
     if (writes === undefined) this.writes.set(row, [write]);
     else writes.push(write);
     return write;
   }
 
-  private changed(session: number, row: RowId, writer: Writer): void {
-    if (session === FLUSHER_SESSION) {
-      this.flushed(row, writer);
+  private changed(session: number, row: RowId, copy: Copy): void {
+    const own = this.sessions[session];
+    const last = this.writes.get(row)?.at(-1);
+    const isElsewhere = last?.copies.every(({ cluster }) => cluster !== copy.cluster);
+    if (last?.endedAt === NEVER && isElsewhere && own?.writes.includes(last)) {
+      last.copies.push(copy);
       return;
     }
-    const own = this.sessions[session];
-    const write = this.add(row, writer, null, own === undefined ? this.run.clock.now : NEVER);
+    const write = this.add(row, [copy], null, own === undefined ? this.run.clock.now : NEVER);
     own?.writes.push(write);
     if (own?.writing?.row !== row) return;
     own.writing.version = write.version;
     own.writing = null;
   }
 
-  /** The flusher writes a row's deferred values in order, so this is the oldest unwritten one. */
-  private flushed(row: RowId, writer: Writer): void {
+  /** Adds an apply worker's copy to the row's last write in the transaction that it replays. */
+  private applied(row: RowId, copy: Copy, originLsn: Lsn): void {
     const writes = this.writes.get(row) ?? [];
+    const isOrigin = ({ cluster, writer }: Copy) =>
+      cluster !== copy.cluster && writer.lsn === originLsn;
+    const index = writes.findLastIndex(({ copies }) => copies.some(isOrigin));
+    if (index < 0) return;
+    writes[index]!.copies.push(copy);
+    for (const later of writes.slice(index + 1)) {
+      const [original] = later.copies;
+      if (original?.cluster === copy.cluster) later.isOverruled = true;
+    }
+  }
+
+  /** The flusher writes a row's deferred values in order, so this is the oldest unwritten one. */
+  private flushed(row: RowId, copy: Copy): void {
+    const writes = this.writes.get(row) ?? [];
+    const isWritten = ({ writer }: Copy) =>
+      writer === copy.writer || (writer.branch !== null && !writer.isLost);
     let oldest: Write | null = null;
     for (let i = writes.length - 1; i >= 0; i--) {
-      const { deferred, writer: earlier } = writes[i]!;
+      const { deferred, copies } = writes[i]!;
       if (deferred === null || deferred.isAbandoned) continue;
-      if (earlier === writer || (earlier?.branch && !earlier.isLost)) break;
+      if (copies.some(isWritten)) break;
       oldest = writes[i]!;
     }
-    if (oldest !== null) oldest.writer = writer;
+    if (oldest === null) return;
+    oldest.copies = [...oldest.copies.filter(({ cluster }) => cluster !== copy.cluster), copy];
   }
 
   private undone(row: RowId, writer: Writer): void {
     const writes = this.writes.get(row) ?? [];
     const last = writes.at(-1);
-    if (last?.writer === writer && last.deferred === null) writes.pop();
+    if (last?.copies[0]?.writer === writer && last.deferred === null) writes.pop();
   }
 
   private ended(at: Nanoseconds, session: number): void {

@@ -19,7 +19,7 @@ export class CommitColumns {
     const piece = this.pieces[row >>> ROW_BITS]!;
     piece[place] = lsn;
     piece[place + 1] = at;
-    piece[place + 2] = (2 * branch + unreplicated) * SESSIONS + session;
+    piece[place + 2] = (2 * branch + unreplicated) * SESSIONS + (session >>> 0);
   }
 
   lsn(row: number): number {

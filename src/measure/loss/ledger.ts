@@ -1,3 +1,4 @@
+import { FLUSHER_SESSION } from '../../caching/flusher.ts';
 import type { DeferredWrite } from '../../caching/node.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
@@ -169,7 +170,8 @@ class Audit {
     if (commit !== null) {
       const row = this.flushes.length;
       const unreplicated = commit.unreplicated ? 1 : 0;
-      this.flushes.push(session, commit.branch!.index, commit.lsn, write.flushedAt, unreplicated);
+      const { branch, lsn } = commit;
+      this.flushes.push(FLUSHER_SESSION, branch!.index, lsn, write.flushedAt, unreplicated);
       if (this.survives(this.flushes, row)) cause = null;
       else if (write.isDequeued) cause ??= this.causeOf(this.flushes, row);
     }

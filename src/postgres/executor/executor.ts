@@ -50,7 +50,7 @@ import { replannedWithIndex } from './grown-table.ts';
 import { repeatedPins } from './repeated-pins.ts';
 import { RoutineRunner } from './routines.ts';
 import { ChangeTerms, changeOf, makesNewVersion, withMultixact } from './row-changes.ts';
-import { emitChange, emitRead } from './row-events.ts';
+import { announceChange, emitChange, emitRead } from './row-events.ts';
 import {
   aboutRow,
   furtherRow,
@@ -390,8 +390,7 @@ export class Executor implements RowChanger {
     if (change.extra !== undefined) this.owed += extraTime(change.extra, this.server.costs);
     this.wait.buffers.accesses += repeatedPins(statement, table, change);
     this.changes.add(change, table, this.transaction.lastSubxid, hasNewKey);
-    const { notifications } = this.server;
-    if (notifications.hasTriggers) notifications.fire(this.transaction, table, change.heap);
+    announceChange(this.server, this.transaction, index, change.heap);
     emitChange(this.server, this.transaction.session, table, change.heap);
     if (statement.details !== null) notePartitioned(storage, statement, change.heap.row);
     const mayGrow = !change.heap.hot || change.extra !== undefined;

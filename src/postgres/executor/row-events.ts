@@ -9,6 +9,7 @@ import type { Table } from '../heap/relation.ts';
 import { type RowId, rowId } from '../locking/row-locks.ts';
 import type { Statement } from '../protocol/statement.ts';
 import type { Server } from '../server.ts';
+import type { Transaction } from '../xact/transaction.ts';
 
 export class RowEvents {
   /** A statement of the session took a snapshot. */
@@ -17,6 +18,13 @@ export class RowEvents {
   readonly read = new Detail<[server: number, session: number, row: RowId, latest: number]>();
   /** The session inserted, updated or deleted a row. */
   readonly changed = new Detail<[server: number, session: number, row: RowId, xid: number]>();
+  /**
+   * As `changed`, but a row of a sharded table has its key in the whole table. `originLsn` is the
+   * end of the publisher's transaction that an apply worker replays, or else 0.
+   */
+  readonly changedWhole = new Detail<
+    [server: number, session: number, row: RowId, xid: number, originLsn: number]
+  >();
   /** The transaction's last change of the row was rolled back. */
   readonly undone = new Detail<[server: number, row: RowId, xid: number]>();
   /** The commit record of a transaction is in WAL. */
@@ -49,6 +57,23 @@ export function emitChange(
   if (!changed.isObserved) return;
   if (kind === 'lock') read.emit(index, session, idOf(table, row), 1);
   else changed.emit(index, session, idOf(table, row), xid);
+}
+
+/** Reports a change to the caches' trigger and to their measurement. `table` is an index. */
+export function announceChange(
+  { context, index, notifications, storage }: Server,
+  transaction: Transaction,
+  table: number,
+  { kind, row, xid }: HeapChange,
+): void {
+  const { changedWhole } = context.events.rows;
+  if (kind === 'lock' || !(notifications.hasTriggers || changedWhole.isObserved)) return;
+  const { session, originLsn } = transaction;
+  const { relation } = storage.tables[table]!.definition;
+  const rows = (transaction.wholeKeys?.(table) ?? [row + 1]).map((key) => rowId(relation, key));
+  // Apply workers run with session_replication_role = replica, which disables ordinary triggers.
+  if (kind !== 'insert' && originLsn === 0) notifications.fire(transaction, relation, rows);
+  for (const each of rows) changedWhole.emit(index, session, each, xid, originLsn);
 }
 
 export function emitUndone(

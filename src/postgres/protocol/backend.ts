@@ -137,7 +137,7 @@ export class Backend implements LockClient {
           this.client.markActive();
           meter.begin(statement);
           if (statement.usage !== null) this.executor.planned.account(null);
-          transaction.startStatement(statement.session);
+          transaction.startStatement(statement.session, statement.wholeKeys);
           contention.begin(statement, transaction.inBlock);
           yield host.cpu.serve(this.costOf(statement), group, VISITS[statement.verb], BACKEND);
           meter.parsed();

@@ -11,6 +11,10 @@ export interface ShardTask {
   readonly slot?: number;
   /** The number of shards that hold the rows of the route's `range`; default all shards. */
   readonly among?: number;
+  /** Whether a value in the route's `range` belongs to this shard; default all do. */
+  readonly holds?: (value: number) => boolean;
+  /** Leaves the keys those of the whole table. Such a statement is never sent. */
+  readonly isWhole?: true;
 }
 
 export interface ShardRoute {
@@ -30,6 +34,8 @@ export interface ShardRoute {
   readonly range?: { readonly first: number; readonly last: number };
   /** Whether the statement changes or locks rows. */
   readonly writes: boolean;
+  /** Returns the statement with the keys of the whole table, as the application knows them. */
+  whole(): Statement;
   /**
    * Returns the statement to send for one shard or one copy: a new object without a route, whose
    * keys refer to the node's share of the rows. It has the `commit` and `usage` of `statement`.

@@ -204,7 +204,16 @@ export interface Statement {
   origin?: StatementOrigin | null;
   /** In a sharded scenario, the shards that it needs; absent if it uses no table. */
   route?: ShardRoute;
+  /** Present in a task for one shard. */
+  readonly wholeKeys?: WholeKeys;
 }
+
+/**
+ * Translates a task's change of a table, by index, to keys of the whole table. The first call
+ * returns all keys that the task names, and later calls none. Returns null if the table is not
+ * sharded, so that the node's keys are those of the whole table.
+ */
+export type WholeKeys = (table: number) => readonly number[] | null;
 
 export * from './errors.ts';
 export * from './messages.ts';

@@ -13,6 +13,7 @@ import type { Lsn } from '../lsn.ts';
 import type { ProcSession } from '../procarray/session.ts';
 import { Authors } from '../procarray/subtrans.ts';
 import { RecoveryConflict } from '../protocol/recovery-conflict.ts';
+import type { WholeKeys } from '../protocol/statement.ts';
 import {
   ERRORS,
   type ErrorResponse,
@@ -34,6 +35,10 @@ export class Transaction {
   hasXid = false;
   /** The session's number across all client groups; -1 if it is not recorded. */
   session = -1;
+  /** Set while the session runs a task for one shard. */
+  wholeKeys: WholeKeys | undefined = undefined;
+  /** In an apply worker, the end LSN of the publisher's transaction; otherwise 0. */
+  originLsn = 0;
   /** Between BEGIN and its end. */
   inBlock = false;
   /** The commit record is in WAL, so ending the process no longer aborts the transaction. */
@@ -102,11 +107,12 @@ export class Transaction {
   }
 
   /** Starts a statement and its timeouts. */
-  startStatement(session: number): void {
+  startStatement(session: number, wholeKeys?: WholeKeys): void {
     const { context } = this.server;
     const { timeouts } = this;
     const { statementTimeout } = this.settings.now;
     this.session = session;
+    this.wholeKeys = wholeKeys;
     this.isCancelled = this.wait.buffers.areExhausted = false;
     if (!this.inBlock) this.conflict.clear();
     this.statementAt = context.sim.now;

@@ -219,6 +219,7 @@ export class ApplyWorker {
     const { skipLsn, options } = this.subscription;
     this.isSkipping = skipLsn !== 0 && skipLsn === end;
     this.session.begin({ synchronousCommit: options.synchronousCommit });
+    this.session.transaction.originLsn = end;
     if (!this.isSkipping) return;
     this.noteSkip('starts', end);
     this.subscription.skipLsn = 0;

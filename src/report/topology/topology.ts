@@ -85,9 +85,11 @@ class Graph {
     if (node.kind === 'server' || node.kind === 'storage' || node.kind === 'cache') return;
     if (this.followed.has(key)) return;
     this.followed.add(key);
-    const { next, cluster } = this.endpoints.get(name) ?? {};
+    const { next, branches, cluster } = this.endpoints.get(name) ?? {};
     const links = this.links.filter(({ from }) => from === name);
     if (next) this.connect(node, 'connection', namesOf(next.target));
+    for (const { target } of branches?.values() ?? [])
+      this.connect(node, 'connection', namesOf(target));
     for (const { kind, to } of links) this.connect(node, kind, to);
     if (next || links.length > 0) return;
     for (const { id, role } of this.clusterOf(cluster ?? firstPrimary(this.scenario.servers)))

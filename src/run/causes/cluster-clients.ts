@@ -16,6 +16,7 @@ export function withClientsOf(scenario: Scenario, server: string): Scenario {
         : connect.kind === 'group'
           ? connect.servers
           : [...endpointsUsed(scenario, [connect])];
+    if (names.some((name) => endpoints.get(name)?.branches)) return true;
     const clusters = names.flatMap(
       (name) => servers.get(name)?.primary ?? endpoints.get(name)?.cluster ?? [],
     );

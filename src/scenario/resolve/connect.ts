@@ -70,9 +70,10 @@ export class Targets {
 
   /** Returns the target of a client group without `connect`. */
   usual(): ConnectTarget {
-    const offer = this.context.catalog.endpoints.find(
+    const offers = this.context.catalog.endpoints.filter(
       (each) => each.defaultName && each.section in this.context.file,
     );
+    const offer = offers.find(({ isOutermost }) => isOutermost) ?? offers[0];
     return (
       offer?.target(offer.defaultName!) ?? {
         kind: 'server',

@@ -70,11 +70,14 @@ export class ApplicationSession {
       if (message?.type === 'statement' || message?.type === 'batch') {
         const error = yield* message.type === 'batch' ? this.batch(message) : this.execute(message);
         const { status } = this;
+        if (status !== 'in block') this.nodes.connections.returnToPools();
         client.send(error ? { ...error, status } : { type: 'complete', status }, RESULT_BYTES);
         if (error?.fatal) break;
       } else if (message?.type === 'tls') client.send(TLS_DECLINED, RESULT_BYTES);
       else if (message?.type === 'startup') {
         const key = this.nodes;
+        const { settings = null, user } = message;
+        key.connections.startup ??= { settings, ...(user !== undefined && { user }) };
         client.send({ type: 'ready', inHotStandby: false, isReadOnly: false, key }, RESULT_BYTES);
       } else {
         if (message?.type === 'cancel') (message.key as RouterSession).cancel(ERRORS.userRequest);

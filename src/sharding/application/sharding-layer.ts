@@ -1,12 +1,13 @@
 /**
- * The sharding layer on one client host: a library in the application, or a vtgate sidecar. Clients
- * reach it over the loopback interface, and it costs no CPU time.
+ * The sharding layer on one host of clients or of a pooler: a library in the application, or a
+ * vtgate sidecar. Clients reach it over the loopback interface, and it costs no CPU time.
  */
 import type { Host } from '../../hardware/host.ts';
 import { Endpoint, LINUX_SOCKET, type Listener, type Packet } from '../../hardware/tcp.ts';
 import { Mailbox, type Nanoseconds, type Process, type Random } from '../../kernel/index.ts';
 import type { WireMessage } from '../../postgres/protocol/statement.ts';
 import type { RouterProcess } from '../node-connections.ts';
+import { NodePool, type NodePoolOptions } from '../node-pool.ts';
 import type { ShardedDatabase } from '../nodes.ts';
 import { recoverTransactions } from '../recovery.ts';
 import { type CommitOptions, RouterSession } from '../router-session.ts';
@@ -16,8 +17,10 @@ import type { StatementRouter } from './statement-router.ts';
 export interface LayerOptions {
   readonly host: Host;
   readonly random: Random;
-  /** The client group's session settings and role, for connections to nodes. */
-  readonly startup: NonNullable<RouterProcess['startup']>;
+  /** The session settings and role for connections to nodes; default those of each client. */
+  readonly startup: RouterProcess['startup'];
+  /** The pool that it keeps for each node; null if each session has its own connections. */
+  readonly pool: NodePoolOptions | null;
   readonly router: StatementRouter;
   readonly protocol: CommitOptions['protocol'];
   /** The time between passes that resolve abandoned prepared transactions. */
@@ -30,6 +33,7 @@ export class ShardingLayer implements Listener<WireMessage> {
   private readonly layer: LayerOptions;
   private readonly owner: RouterProcess;
   private readonly sessions = new Set<ApplicationSession>();
+  private pools: NodePool[] | undefined;
   private isRecovering = false;
 
   constructor(database: ShardedDatabase, layer: LayerOptions) {
@@ -40,6 +44,7 @@ export class ShardingLayer implements Listener<WireMessage> {
     host.onPowerOff(() => {
       for (const session of this.sessions) session.leaveGates(false);
       this.sessions.clear();
+      this.pools = undefined;
       this.isRecovering = false;
     });
   }
@@ -59,8 +64,10 @@ export class ShardingLayer implements Listener<WireMessage> {
   }
 
   private *serve(client: Endpoint<WireMessage>): Process {
-    const { router, protocol } = this.layer;
-    const nodes = new RouterSession(this.database, this.owner);
+    const { database } = this;
+    const { router, protocol, pool } = this.layer;
+    if (pool) this.pools ??= database.nodes.map(() => new NodePool(database.network.sim, pool));
+    const nodes = new RouterSession(database, { pools: this.pools, ...this.owner });
     const session = new ApplicationSession(client, nodes, router, { protocol });
     this.sessions.add(session);
     yield* session.run();

@@ -48,7 +48,7 @@ export class StatementRouter {
     joined?: number,
   ): Task[] | ErrorResponse {
     const route = statement.route!;
-    const { tables, confinedTo } = this.rules;
+    const { tables, confinedTo, sharding } = this.rules;
     const isForbidden = (shard: number) =>
       !this.shards.homeOf(shard).allowedRegions.includes(confinedTo!);
     if (confinedTo !== null && shards.some(isForbidden)) return OUTSIDE_REGION;
@@ -63,6 +63,7 @@ export class StatementRouter {
       const task = {
         shard,
         among: nodes.length,
+        holds: (value: number) => this.shards.placement[sharding.shardOf(value)] === node,
         ...(isSplit && { values: route.values.filter(isOwn) }),
       };
       const isCopy = route.kind === 'reference';

@@ -23,7 +23,8 @@ export function shardTask(cluster: CitusCluster, statement: Statement, part: Sha
   const route = statement.route!;
   const { shard } = part;
   const node = cluster.placement[shard]!;
-  const own = route.task(statement, { ...part, slot: cluster.slots[shard]! });
+  const holds = (value: number) => shardOf(value, cluster.settings.shardCount) === shard;
+  const own = route.task(statement, { holds, slot: cluster.slots[shard]!, ...part });
   return { node, shard, statement: unprepared(own), writes: route.writes };
 }
 

@@ -28,6 +28,7 @@ const COUNTERS: readonly (readonly [name: string, field: keyof CacheCounts, doc:
     'Updates and deletes whose keys the application does not know, and so cannot invalidate.',
   ],
   ['errors', 'errors', 'Commands that timed out, were refused, or found no free memory.'],
+  ['rejected_writes', 'rejectedWrites', 'Values not stored because nothing could be evicted.'],
   ['evictions', 'evictions', 'Entries evicted to free memory.'],
   ['invalidations', 'invalidations', 'Keys that clients, peers or the listener tried to delete.'],
   ['lost_invalidations', 'lostInvalidations', 'Invalidations that the cache did not confirm.'],

@@ -1,7 +1,8 @@
 /** Gives statements their routes, and builds the statement that one shard runs. */
+import { changedKeys } from '../../../caching/keys.ts';
 import { changes, PLAIN } from '../../../postgres/executor/statement-rows.ts';
 import type { ShardRoute, ShardTask } from '../../../postgres/protocol/shard-route.ts';
-import type { Keys, Statement } from '../../../postgres/protocol/statement.ts';
+import type { Keys, Statement, WholeKeys } from '../../../postgres/protocol/statement.ts';
 import type { Environment } from '../../script/pgbench/functions.ts';
 import type { Template } from '../../script/template.ts';
 import type { TableShare } from './shares.ts';
@@ -11,6 +12,8 @@ export type Shares = readonly (TableShare | undefined)[];
 
 /** The part of a route that the statement's text and values determine. */
 export type Destination = Pick<ShardRoute, 'kind' | 'tables' | 'values' | 'range'>;
+
+const WHOLE_TABLE: ShardTask = { shard: 0, isWhole: true };
 
 export function writesRows({ verb, details, commit }: Statement): boolean {
   return changes(verb) || verb === 'lock' || commit !== null || (details?.rowLock ?? null) !== null;
@@ -24,6 +27,8 @@ export function plannedRoute(
   return (filled, environment, fill) => {
     const own = { ...environment, variables: [...environment.variables] };
     const found = destination(own);
+    let unmapped = shares[filled.relation?.index ?? -1] ? undefined : filled;
+    const whole = () => (unmapped ??= fill({ ...own, task: WHOLE_TABLE }) ?? filled);
     const task = (sent: Statement, given: ShardTask): Statement => {
       const task = { ...given, values: given.values ?? found.values };
       const mine = sliced(fill({ ...own, task }) ?? filled, shares, task);
@@ -31,18 +36,21 @@ export function plannedRoute(
       const { effects = null, result = null } = sent.details ?? {};
       const details =
         (effects ?? result) ? { ...(mine.details ?? PLAIN), effects, result } : mine.details;
-      return { ...mine, commit, usage, session, origin, details };
+      const wholeKeys = wholeKeysOf(whole, found, shares, task);
+      return { wholeKeys, ...mine, commit, usage, session, origin, details };
     };
-    return { ...found, writes: writesRows(filled), task };
+    return { ...found, writes: writesRows(filled), task, whole };
   };
 }
 
 /** Returns the route of a statement whose keys are row numbers of the whole table. */
 export function directRoute(filled: Statement, found: Destination, shares: Shares): ShardRoute {
-  const task = ({ route: _, ...sent }: Statement, given: ShardTask): Statement => {
-    const share = shares[sent.relation?.index ?? -1];
-    if (share === undefined) return sent;
+  const whole = () => filled;
+  const task = ({ route: _, ...unrouted }: Statement, given: ShardTask): Statement => {
+    const share = shares[unrouted.relation?.index ?? -1];
+    if (share === undefined) return unrouted;
     const task = { ...given, values: given.values ?? found.values };
+    const sent = { wholeKeys: wholeKeysOf(whole, found, shares, task), ...unrouted };
     const { details } = sent;
     const rows = details?.rows ?? null;
     if (rows === null) {
@@ -52,7 +60,27 @@ export function directRoute(filled: Statement, found: Destination, shares: Share
     if (typeof rows === 'string' || rows.kind === 'copy') return sliced(sent, shares, task);
     return { ...sent, details: { ...details!, rows: keysIn(rows, found, share, task) } };
   };
-  return { ...found, writes: writesRows(filled), task };
+  return { ...found, writes: writesRows(filled), task, whole };
+}
+
+function wholeKeysOf(
+  whole: () => Statement,
+  { values, range }: Destination,
+  shares: Shares,
+  task: ShardTask,
+): WholeKeys {
+  let isTaken = false;
+  return (table) => {
+    if (shares[table] === undefined) return null;
+    if (isTaken || whole().relation?.index !== table) return [];
+    isTaken = true;
+    const keys = changedKeys(whole()) ?? [];
+    if (keys.length === values.length) {
+      return keys.filter((_, at) => task.values!.includes(values[at]!));
+    }
+    const isRangeOfKeys = range !== undefined && range.last === keys.at(-1);
+    return isRangeOfKeys && task.holds ? keys.filter(task.holds) : keys;
+  };
 }
 
 function keysIn(

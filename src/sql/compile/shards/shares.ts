@@ -40,7 +40,7 @@ export class TableShare {
 
   /** Maps a key of the whole table to the node's. Keys after the last row stay after it. */
   keyOf(key: number, task: ShardTask | undefined): number {
-    if (key < 1) return key;
+    if (key < 1 || task?.isWhole) return key;
     if (key > this.rows) return key - this.rows + this.nodeRows;
     if (this.rows <= SMALL_TABLE) return key;
     return this.sliceOf(task).first + 1 + ((key - 1) % this.shardRows);
@@ -49,7 +49,7 @@ export class TableShare {
   /** Maps the entries of one distribution value, which are all in the task's shard. */
   ofValue(reach: Reach, task: ShardTask | undefined): Reach {
     if (reach.kind === 'row') return { kind: 'row', key: this.keyOf(reach.key, task) };
-    if (this.rows <= SMALL_TABLE) return reach;
+    if (this.rows <= SMALL_TABLE || task?.isWhole) return reach;
     const slice = this.sliceOf(task);
     const entries = Math.min(reach.entries, slice.rows);
     const span = Math.min(slice.rows, entries * (reach.skip?.stride ?? 1));
@@ -59,6 +59,7 @@ export class TableShare {
 
   /** Returns the task's part of entries that are spread over all shards. */
   ofAll(reach: Reach, task: ShardTask | undefined): Reach {
+    if (task?.isWhole) return reach;
     const shards = task?.among ?? this.shards;
     const shard = (task?.shard ?? 0) % shards;
     const isChosen = task === undefined || (task.values?.length ?? 0) > 0;
