@@ -1,5 +1,5 @@
 /** Odyssey: a pooler whose worker threads share its pools. */
-import { LINUX_SOCKET } from '../hardware/tcp.ts';
+import { LINUX_SOCKET, type SocketOptions } from '../hardware/tcp.ts';
 import { MILLISECOND, NEVER, SECOND } from '../kernel/time.ts';
 import { odysseyFamily } from '../measure/metrics/routing/poolers.ts';
 import { odysseyErrors } from '../pooling/errors.ts';
@@ -21,6 +21,7 @@ import {
   buildPoolers,
   describePooler,
   lintPoolers,
+  type PoolerSpec,
   type PoolerSpecs,
   placePooler,
   poolerDaemons,
@@ -46,11 +47,18 @@ const DESCRIPTIONS: Descriptions = {
   server_lifetime: 'the age after which an unused server connection is closed, or 0 for never',
   server_max_routing: 'the server logins that can be in progress, or 0 for one per worker',
   backend_connect_timeout_ms: 'the timeout for connecting to the server',
+  keepalive: 'the idle time before the first TCP keepalive to a server, or 0 for none',
+  keepalive_keep_interval: 'the time between unanswered keepalives',
+  keepalive_probes: 'the unanswered keepalives after which a connection is closed',
+  keepalive_usr_timeout:
+    'how long sent data may stay unacknowledged; 0 leaves it to the kernel, and -1 derives it ' +
+    'from the keepalives',
+  dns_cache_ttl: 'how long DNS answers are cached',
   client_max: 'the maximum number of client connections, or 0 for no limit',
   authentication: 'how clients authenticate',
 };
 
-/** Odyssey's settings and defaults (docs/configuration, sources/pool.c), in `readFacts` format. */
+/** Odyssey's settings and defaults (sources/config.c and pool.c), in `readFacts` format. */
 const ODYSSEY_FACTS = readFacts(`
 workers|integer|1||1|1024
 pool|enum|session|session,transaction
@@ -68,6 +76,11 @@ server_pstmt_cache_size|integer|0||0|
 server_lifetime|integer|3600|s|0|
 server_max_routing|integer|0||0|
 backend_connect_timeout_ms|integer|30000|ms|1|
+keepalive|integer|15|s|0|32767
+keepalive_keep_interval|integer|5|s|1|32767
+keepalive_probes|integer|3||1|127
+keepalive_usr_timeout|integer|0|ms|-1|
+dns_cache_ttl|integer|30000|ms|0|
 client_max|integer|0||0|
 authentication|enum|md5|none,clear_text,md5,scram-sha-256
 `);
@@ -125,10 +138,7 @@ export const odyssey: Component<
     describe: (scenario) =>
       [...scenario.odyssey].map(([name, spec]) => {
         const reconnectCauses = { failover: STALE_CONNECTIONS, restart: STALE_CONNECTIONS };
-        const deadConnections = {
-          why: 'Odyssey uses its server connections until they fail',
-          instead: [],
-        };
+        const deadConnections = deadConnectionsOf(spec);
         return [name, { reconnectCauses, deadConnections, ...describePooler('odyssey', spec) }];
       }),
   },
@@ -145,11 +155,33 @@ export const odyssey: Component<
     return { endpoints, daemons, views, measured: [odysseyFamily.of(observed)] };
   },
   recoveryDelays(scenario) {
-    const times = [...scenario.odyssey.values()].map(({ model }) => model.connectTimeout);
-    const what = 'Odyssey gives up a server login (backend_connect_timeout_ms)';
+    const times = [...scenario.odyssey.values()].map(
+      ({ model, target }) => model.connectTimeout + (target.kind === 'dns' ? model.dnsTtl : 0),
+    );
+    const what = 'Odyssey gives up a server login (backend_connect_timeout_ms, dns_cache_ttl)';
     return times.length === 0 ? [] : [{ what, duration: Math.max(...times) }];
   },
 };
+
+/** Keepalives end a dead connection only while it has no unacknowledged data. */
+function deadConnectionsOf({ name, model: { socket } }: PoolerSpec): Cause | undefined {
+  if (socket.userTimeout > 0) return undefined;
+  const why = `without keepalive_usr_timeout, Odyssey ${name} waits on it until TCP gives up`;
+  const keepalive = socket.keepaliveIdle === NEVER ? [`odyssey.${name}.keepalive=15s`] : [];
+  return { why, instead: [[...keepalive, `odyssey.${name}.keepalive_usr_timeout=3s`]] };
+}
+
+/** With `keepalive` 0, Odyssey sets none of the options (backend.c, cfg/convert.c). */
+function socketOf(number: (name: string) => number): SocketOptions {
+  const keepaliveIdle = number('keepalive');
+  if (keepaliveIdle === 0) return { ...LINUX_SOCKET, keepaliveIdle: NEVER };
+  const keepaliveInterval = number('keepalive_keep_interval');
+  const keepaliveCount = number('keepalive_probes');
+  const given = number('keepalive_usr_timeout');
+  const derived = keepaliveIdle + keepaliveInterval * keepaliveCount - 500 * MILLISECOND;
+  const userTimeout = given < 0 ? derived : given;
+  return { userTimeout, keepaliveIdle, keepaliveInterval, keepaliveCount };
+}
 
 function modelOf(given: Readonly<Record<string, unknown>>, poolPerUser: boolean): PoolerSettings {
   const number = (name: string) => given[name] as number;
@@ -193,10 +225,11 @@ function modelOf(given: Readonly<Record<string, unknown>>, poolPerUser: boolean)
     cancelsAbandoned: given['pool_cancel'] === true,
     watchesWaiters: true,
     maxPrepared: tracks ? limit('server_pstmt_cache_size') : 0,
-    dnsTtl: 0,
+    dnsTtl: number('dns_cache_ttl'),
+    ignoresDnsChanges: true,
     // Odyssey times each wait exactly; checks at this interval are at most 5% late.
     tick: Math.min(SECOND, Math.max(MILLISECOND, Math.round(limit('pool_timeout') / 20))),
-    socket: LINUX_SOCKET,
+    socket: socketOf(number),
     errors: odysseyErrors(number('pool_size'), number('client_max')),
   };
 }

@@ -15,7 +15,7 @@ export type PgbouncerSettings = Readonly<Record<string, SettingValue | null>>;
 
 export const PGBOUNCER_DESCRIPTIONS: Descriptions = {
   pool_mode: 'when a server connection returns to the pool',
-  default_pool_size: 'the server connections per pool',
+  default_pool_size: 'the server connections per pool; from 1.24, 0 means no limit',
   min_pool_size: 'the server connections that a pool keeps open',
   reserve_pool_size: 'the additional server connections for waiting clients',
   reserve_pool_timeout: 'how long a client waits before the reserve is used',
@@ -53,7 +53,7 @@ export const PGBOUNCER_DESCRIPTIONS: Descriptions = {
   peer_id: 'the ID of this process among peers that forward cancel requests',
   auth_type: 'how clients authenticate',
   client_tls_sslmode: 'unless `disable`, clients with sslmode=prefer use TLS',
-  server_tls_sslmode: 'whether server connections use TLS',
+  server_tls_sslmode: 'whether server connections use TLS; `disable` before 1.20',
 };
 
 /**
@@ -100,7 +100,7 @@ tcp_keepcnt|integer|0||0|
 peer_id|integer|0||0|
 auth_type|enum|md5|trust,any,plain,md5,scram-sha-256
 client_tls_sslmode|enum|disable|disable,allow,prefer,require,verify-ca,verify-full
-server_tls_sslmode|enum|disable|disable,allow,prefer,require,verify-ca,verify-full
+server_tls_sslmode|enum|prefer|disable,allow,prefer,require,verify-ca,verify-full
 `);
 
 const UNUSED = [
@@ -120,6 +120,9 @@ const INTRODUCED: Readonly<Record<string, number>> = {
   max_prepared_statements: 21,
   transaction_timeout: 25,
 };
+
+/** The release 1.N from which a pool size of 0 means no limit. */
+const UNLIMITED_POOLS_SINCE = 24;
 
 /** The release whose defaults and error texts apply if the scenario names none. */
 export const DEFAULT_RELEASE = 25;
@@ -147,7 +150,22 @@ export function resolveSettings(
   if (given['so_reuseport'] === false && Number(given['processes']) > 1) {
     warn('so_reuseport', 'is taken to be on, because several processes share one port');
   }
-  return withDefaults(PGBOUNCER_FACTS, known, release < 24 ? { max_prepared_statements: 0 } : {});
+  if (given['default_pool_size'] === 0 && release < UNLIMITED_POOLS_SINCE) {
+    const why =
+      `means no limit only from PgBouncer 1.${UNLIMITED_POOLS_SINCE}; in 1.${release} the pool ` +
+      'is always full, so set a size';
+    warn('default_pool_size', why, 'likely-mistake');
+  }
+  const needs = (key: string, what: string, since: number) => {
+    if (release >= since) return;
+    warn(key, `${what} needs PgBouncer 1.${since}; raise \`version\``, 'likely-mistake');
+  };
+  if (given['auth_type'] === 'scram-sha-256') needs('auth_type', 'SCRAM', 11);
+  if ([given['server']].flat().length > 1) needs('server', 'a list of hosts', 17);
+  return withDefaults(PGBOUNCER_FACTS, known, {
+    ...(release < 24 && { max_prepared_statements: 0 }),
+    ...(release < 20 && { server_tls_sslmode: 'disable' }),
+  });
 }
 
 export function modelOf(
@@ -172,7 +190,7 @@ export function modelOf(
     authentication: method === 'trust' || method === 'any' ? 'none' : withPassword,
     acceptsTls: given['client_tls_sslmode'] !== 'disable',
     serverTls: tlsOptionsOf(given['server_tls_sslmode'] as Parameters<typeof tlsOptionsOf>[0]),
-    poolSize: limit('default_pool_size'),
+    poolSize: (release < UNLIMITED_POOLS_SINCE ? number : limit)('default_pool_size'),
     minPoolSize: number('min_pool_size'),
     reserveSize: number('reserve_pool_size'),
     reserveTimeout: limit('reserve_pool_timeout'),

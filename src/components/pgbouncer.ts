@@ -86,6 +86,7 @@ export const pgbouncer: Component<
       const main = {
         server: draw.oneOf(ways),
         ...draw.oneOf([{}, { sidecar: true }, { processes: 2 }]),
+        ...draw.oneOf([{}, { version: `1.${draw.integer(18, DEFAULT_RELEASE)}` }]),
         default_pool_size: draw.integer(1, 8),
         ...draw.settings(PGBOUNCER_FACTS),
         // Statement mode rejects the transaction blocks of the generated workloads.

@@ -21,6 +21,7 @@ import {
 } from '../scenario/schema/values.ts';
 import type { Component, Driver, Site } from './component.ts';
 import { checkPlacement, namesOf, resolveEach } from './helpers.ts';
+import { generatedRoute } from './read-routing-arbitrary.ts';
 
 const readYourWrites = z.union([
   word('none', 'lsn'),
@@ -89,6 +90,7 @@ export const readRouting: Component<
       to: reads,
     })),
   page: 'routing.md',
+  arbitrary: generatedRoute,
   resolve: (resolving) => ({ routing: resolveRoutes(resolving) }),
   endpoints: {
     section: 'routing',

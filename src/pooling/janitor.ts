@@ -6,7 +6,7 @@ import type { Pool } from './pool.ts';
 import type { PoolerProcess } from './process.ts';
 
 export function maintain(process: PoolerProcess): void {
-  const { minPoolSize, poolSize } = process.settings;
+  const { minPoolSize, poolSize, reserveSize } = process.settings;
   expireClients(process);
   for (const pool of process.pools.values()) {
     expireWaiters(process, pool);
@@ -14,6 +14,10 @@ export function maintain(process: PoolerProcess): void {
       if (server.state === 'active') checkActive(process, server);
       else if (server.state === 'idle' || server.state === 'used') checkUnused(process, server);
     }
+    // check_pool_size: only the login that a pool of size 0 makes first can exceed the limit.
+    const isOver = pool.servers.size - pool.count.login > poolSize + reserveSize;
+    const excess = isOver ? pool.evictable() : undefined;
+    if (excess !== undefined) pool.close(excess);
     const isShort = pool.servers.size < Math.min(minPoolSize, poolSize);
     if (isShort && pool.clients > 0 && !process.isPaused) pool.launch(false);
     pool.activate();

@@ -286,6 +286,7 @@ export class PoolerProcess implements PacketHandler {
 
   /** Outdates the connections to a host that a DNS name no longer resolves to. */
   private leaveHost(host: Host): void {
+    if (this.settings.ignoresDnsChanges) return;
     for (const pool of this.pools.values()) {
       pool.outdate([...pool.servers].filter(({ serving }) => serving?.target.host === host));
     }

@@ -58,6 +58,8 @@ export interface PoolerSettings {
   /** The prepared statements that are tracked per server connection; 0 for no tracking. */
   readonly maxPrepared: number;
   readonly dnsTtl: Nanoseconds;
+  /** Set if connections stay with a host that their DNS name no longer resolves to. */
+  readonly ignoresDnsChanges?: true;
   /** The interval at which timeouts are checked. */
   readonly tick: Nanoseconds;
   readonly socket: SocketOptions;

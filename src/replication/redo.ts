@@ -40,6 +40,8 @@ export class Redo {
   /** Pages read for replay; `prefetched` counts those requested in advance. */
   reads = 0;
   prefetched = 0;
+  /** pg_last_xact_replay_timestamp(); null before the first commit. Needs `hasTimes`. */
+  lastCommitTime: Nanoseconds | null = null;
   /** A promotion does not wait for recovery_min_apply_delay. */
   private readonly hurried: Signal;
   private hurries = false;
@@ -203,6 +205,7 @@ export class Redo {
         return true;
       case wal.COMMITTED:
         if (this.appliesAt() > this.server.context.sim.now) return false;
+        this.lastCommitTime = this.commitTime;
         array.learnEnd(value);
         return true;
       case wal.ABORTED:

@@ -6,6 +6,13 @@ import { type Choices, onceIn, oneOf, scaled } from './choices.ts';
 import { drawSettings, type PlainValues } from './draw-settings.ts';
 import { clientKeys, drawTopology, waysToPrimary } from './draw-topology.ts';
 
+/** Application pools, with timeouts that are short enough to expire in a generated run. */
+const POOLS = [
+  { connectionTimeout: '2s' },
+  { preset: 'hikaricp', maximumPoolSize: 3, minimumIdle: 1, connectionTimeout: '2s' },
+  { preset: 'sqlalchemy', pool_size: 2, max_overflow: 1, pool_timeout: 2, pool_pre_ping: true },
+];
+
 /**
  * Generates clients that find the primary through libpq, or through one of the routes in `ways`.
  * `keys` are added to the client group.
@@ -20,11 +27,20 @@ export function drawWorkload(
   const pace = isOpen ? { rate: `${scaled(choices, 1, 64)}/s` } : { think: '100ms' };
   const libpq = { hosts: 'all', target_session_attrs: 'read-write', connect_timeout: '2s' };
   const connect = oneOf(choices, [libpq, ...ways]);
+  const pool = onceIn(choices, 3) && { pool: oneOf(choices, POOLS) };
   return {
     pgbench: { scale: scaled(choices, 1, 10) },
     transactions: { work: { builtin } },
     clients: {
-      app: { zone: 'a', count: scaled(choices, 1, 8), ...pace, run: 'work', connect, ...keys },
+      app: {
+        zone: 'a',
+        count: scaled(choices, 1, 8),
+        ...pace,
+        run: 'work',
+        connect,
+        ...pool,
+        ...keys,
+      },
     },
   };
 }

@@ -81,7 +81,13 @@ export function scenarioOf(variation: Variation): string {
       w1: WORKER,
       w2: WORKER,
     },
-    citus: { coordinator: 'coord', workers: ['w1', 'w2'], shard_count: 32, ...citus },
+    citus: {
+      coordinator: 'coord',
+      workers: ['w1', 'w2'],
+      shard_count: 32,
+      node_conninfo: 'sslmode=disable', // the measured cluster had no TLS
+      ...citus,
+    },
     workload: {
       schema: `
         CREATE TABLE documents (tenant_id int, id bigint, doc text, PRIMARY KEY (tenant_id, id));

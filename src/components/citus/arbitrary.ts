@@ -18,6 +18,8 @@ export const generatedCitus: Generated = {
         workers: ['worker'],
         shard_count: draw.integer(3, 32),
         max_cached_conns_per_worker: draw.integer(0, 2),
+        max_shared_pool_size: draw.oneOf([0, -1]),
+        node_conninfo: draw.oneOf(['sslmode=require', 'sslmode=disable', 'tcp_user_timeout=3000']),
         recover_2pc_interval: `${draw.integer(1, 60)}s`,
       },
       workload: { distribute: DISTRIBUTE },

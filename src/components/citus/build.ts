@@ -29,6 +29,7 @@ export function buildCitus(site: Site, scenario: Scenario): Built {
     const options = {
       ...site.connectionToPrimaryOf(name),
       connectTimeout: settings.connectionTimeout,
+      ...spec.conninfo,
     };
     return { name, servers: serversOf(name), connection: () => options };
   });

@@ -1,5 +1,6 @@
 /** Resolves the `citus` section. */
 
+import { NEVER } from '../../kernel/time.ts';
 import type { Resolving } from '../../scenario/catalog.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { Context } from '../../scenario/resolve/context.ts';
@@ -9,6 +10,7 @@ import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import type { Rebalance } from '../../sharding/citus/rebalancer.ts';
 import { CITUS_DEFAULTS, type CitusSettings } from '../../sharding/citus/settings.ts';
 import type { DataLayout } from '../../sql/compile/shards/layout.ts';
+import { type NodeConninfo, nodeConninfoOf } from './node-conninfo.ts';
 
 /** A Citus cluster. Each node is named by its first primary. */
 export interface CitusSpec {
@@ -17,6 +19,7 @@ export interface CitusSpec {
   readonly workers: readonly string[];
   readonly initialWorkers: number;
   readonly settings: CitusSettings;
+  readonly conninfo: NodeConninfo;
   readonly rebalance: Rebalance | null;
   /** The keys whose values are not simulated, each with the reason and the fix. */
   readonly unsimulated: readonly (readonly [key: string, why: string])[];
@@ -40,13 +43,21 @@ export function resolveCitus(resolving: Resolving): CitusSpec | null {
     findings.problem(['citus', 'coordinator'], 'is a group of several servers; name one server');
   const initial = nodes(['citus', 'workers'], given.workers);
   const workers = [...initial, ...nodes(['citus', 'rebalance', 'add'], given.rebalance?.add)];
-  if (given.recover_2pc_interval !== 0)
+  const { distributed_deadlock_detection_factor: factor = -1 } = given;
+  if (factor > 0 && factor <= 1) {
+    const why = 'is rejected by Citus, which needs more than 1, or -1 for no checks';
+    const path = ['citus', 'distributed_deadlock_detection_factor'];
+    if (factor < 1) findings.problem(path, why);
+    else findings.warning('likely-mistake', path, why);
+  }
+  if ((given.recover_2pc_interval ?? 0) > 0)
     checkInterval(context, ['citus', 'recover_2pc_interval'], given.recover_2pc_interval, duration);
   return {
     coordinator,
     workers,
     initialWorkers: initial.length,
     settings: settingsOf(given),
+    conninfo: nodeConninfoOf(context, given.node_conninfo),
     rebalance: rebalanceOf(resolving, given, workers),
     unsimulated: unsimulatedIn(given),
   };
@@ -77,16 +88,21 @@ function checkNode({ context, servers }: Resolving, path: Path, name: string, ta
 
 function settingsOf(given: Given): CitusSettings {
   const usual = CITUS_DEFAULTS;
+  const { max_shared_pool_size: shared = usual.sharedPoolSize } = given;
+  const { max_cached_connection_lifetime: lifetime = usual.cachedLifetime } = given;
   return {
     shardCount: given.shard_count ?? usual.shardCount,
     poolSize: given.max_adaptive_executor_pool_size ?? usual.poolSize,
     slowStartInterval: given.executor_slow_start_interval ?? usual.slowStartInterval,
-    sharedPoolSize: given.max_shared_pool_size ?? usual.sharedPoolSize,
+    sharedPoolSize: shared < 0 ? Number.MAX_SAFE_INTEGER : shared,
     cachedConnections: given.max_cached_conns_per_worker ?? usual.cachedConnections,
-    cachedLifetime: given.max_cached_connection_lifetime ?? usual.cachedLifetime,
+    cachedLifetime: lifetime < 0 ? NEVER : lifetime,
     connectionTimeout: given.node_connection_timeout ?? usual.connectionTimeout,
-    recoveryInterval: given.recover_2pc_interval ?? usual.recoveryInterval,
-    deadlockFactor: given.distributed_deadlock_detection_factor ?? usual.deadlockFactor,
+    recoveryInterval: Math.max(0, given.recover_2pc_interval ?? usual.recoveryInterval),
+    deadlockFactor: Math.max(
+      0,
+      given.distributed_deadlock_detection_factor ?? usual.deadlockFactor,
+    ),
   };
 }
 

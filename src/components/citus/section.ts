@@ -1,5 +1,7 @@
 /** The `citus` section. */
+import { z } from 'zod';
 import {
+  amount,
   count,
   duration,
   name,
@@ -9,6 +11,9 @@ import {
   text,
   word,
 } from '../../scenario/schema/values.ts';
+
+/** Citus turns several settings off with -1. */
+const orOff = <T extends z.ZodType>(value: T) => z.union([z.literal(-1), value]);
 
 const rebalance = section('a rebalance', {
   at: duration.describe('when citus_rebalance_start() is called'),
@@ -34,29 +39,35 @@ const schema = section('Citus', {
     'the delay between rounds of new connections to a worker, or 0s for none; default 10ms',
   ),
   max_shared_pool_size: optional(
-    count(0),
+    orOff(count(0)),
     "the maximum connections of all sessions to a worker; 0 is the coordinator's " +
-      'max_connections; default 0',
+      'max_connections, and -1 means no limit; default 0',
   ),
   max_cached_conns_per_worker: optional(
     count(0),
     'the connections to a worker that a session keeps open between transactions; default 1',
   ),
   max_cached_connection_lifetime: optional(
-    duration,
-    'the age at which a cached connection is closed when a transaction ends; default 10min',
+    orOff(duration),
+    'the age at which a cached connection is closed when a transaction ends, or -1 for never; ' +
+      'default 10min',
+  ),
+  node_conninfo: optional(
+    z.string().max(1000),
+    "libpq's parameters for connections to workers, such as sslmode, keepalives_idle and " +
+      'tcp_user_timeout; default sslmode=require',
   ),
   node_connection_timeout: optional(
     duration,
     'the timeout for connecting to a worker; default 30s',
   ),
   recover_2pc_interval: optional(
-    duration,
-    'how often prepared transactions are recovered, or 0s for never; default 60s',
+    orOff(duration),
+    'how often prepared transactions are recovered, or -1 for never; default 60s',
   ),
   distributed_deadlock_detection_factor: optional(
-    count(0),
-    'the interval of distributed deadlock checks, as a multiple of deadlock_timeout, or 0 for ' +
+    orOff(amount),
+    'the interval of distributed deadlock checks, as a multiple of deadlock_timeout, or -1 for ' +
       'none; default 2',
   ),
   use_secondary_nodes: optional(

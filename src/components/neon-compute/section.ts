@@ -101,6 +101,7 @@ export function resolveComputes(resolving: Resolving): ReadonlyMap<string, Compu
       max_client_conn: 10_000,
       default_pool_size: Math.max(1, Math.floor(0.9 * (server?.settings.max_connections ?? 0))),
       max_prepared_statements: 1000,
+      server_tls_sslmode: 'disable', // compute/etc/pgbouncer.ini
     };
     const settings = resolveSettings(context, path, pooler, DEFAULT_RELEASE);
     return {

@@ -32,8 +32,11 @@ export const proxysql: Component<
   page: 'routing.md',
   billedAs: 'proxies',
   arbitrary: {
-    sections: (draw) =>
-      draw.onceIn(5) ? { proxysql: { main: { monitor_interval: `${draw.integer(1, 3)}s` } } } : {},
+    sections(draw) {
+      if (!draw.onceIn(5)) return {};
+      const lag = draw.onceIn(2) && { max_replication_lag: `${draw.integer(1, 3)}s` };
+      return { proxysql: { main: { monitor_interval: `${draw.integer(1, 3)}s`, ...lag } } };
+    },
     ways: ['proxysql.main'],
   },
   resolve: (resolving) => ({

@@ -75,7 +75,7 @@ class Chunk {
 export class WalContents {
   /** Whether the list has a reader. Entries are recorded only if it does. */
   isKept = false;
-  /** Whether commit times are recorded, which a delayed standby needs. */
+  /** Whether commit times are recorded, which a delayed standby or a lag query needs. */
   hasTimes = false;
   /** The writer's flush LSN. */
   flushed: Lsn = 0;

@@ -20,8 +20,6 @@ type Outcome = 'answered' | 'failed' | 'timed out';
 
 /** monitor_replication_lag_timeout. */
 const LAG_TIMEOUT = SECOND;
-/** monitor_slave_lag_when_null: the lag of a standby that is not streaming. */
-const LAG_WHEN_NULL = 60 * SECOND;
 
 /** A query that reads no table, as each of the monitor's does. */
 const QUERY: Statement = {
@@ -64,6 +62,7 @@ export class ServerMonitor {
       every(interval, timeout, (is) => this.checkedRole(is, instance));
     }
     if (settings.max_replication_lag === 0) return;
+    instance.server.wal.branch.contents.hasTimes = true;
     every(settings.monitor_replication_lag_interval, LAG_TIMEOUT, (is) => {
       if (is === 'answered') this.checkedLag(instance);
     });
@@ -140,10 +139,9 @@ export class ServerMonitor {
     else if (this.readOnlyTimeouts >= limit) this.proxy.assignRole(this.server, true);
   }
 
-  private checkedLag({ reportedLag }: Instance): void {
+  private checkedLag(instance: Instance): void {
     const { context } = this.proxy;
-    const lag = Number.isFinite(reportedLag) ? reportedLag : LAG_WHEN_NULL;
-    const seconds = Math.floor(lag / SECOND);
+    const seconds = Math.floor(queriedLag(instance) / SECOND);
     const isLagging = seconds * SECOND > context.settings.max_replication_lag;
     for (const member of this.proxy.membersOf(this.server)) {
       if (member.isLagging === isLagging) continue;
@@ -153,4 +151,14 @@ export class ServerMonitor {
       context.note(`${isLagging ? 'shuns' : 're-enables'} ${what} at a lag of ${seconds} s`);
     }
   }
+}
+
+/**
+ * Returns the result of REPLICATION_LAG_QUERY: the age of the last replayed commit, by the
+ * standby's clock. It is 0 if all received WAL is replayed, also when no WAL arrives any more.
+ */
+function queriedLag({ server, replay }: Instance): Nanoseconds {
+  const committedAt = replay.redo?.lastCommitTime ?? null;
+  const isBehind = server.inRecovery && replay.position.value < server.wal.flushed.value;
+  return isBehind && committedAt !== null ? Math.max(0, server.host.clock.now - committedAt) : 0;
 }

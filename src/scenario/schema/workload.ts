@@ -354,7 +354,7 @@ const pool = section('a pool', {
   validationTimeout: optional(duration, 'how long the test of a connection may take; default 5s'),
   connectionTimeout: optional(
     duration,
-    'how long a transaction waits for a connection; default 30s',
+    'how long a transaction waits for a connection, where 0 means no limit; default 30s',
   ),
 });
 

@@ -56,7 +56,7 @@ export class Coordinator {
       server.host.spawn(recoverTransactions(cluster.database, owner, options), server.group);
     }
     if (deadlockFactor > 0) {
-      const every = deadlockFactor * server.settings.deadlock_timeout;
+      const every = Math.round(deadlockFactor * server.settings.deadlock_timeout);
       server.host.spawn(detectDeadlocks(cluster, this.sessions, every), server.group);
     }
   }

@@ -1,5 +1,5 @@
 /** Resolves an application's connection pool, with the defaults and limits of its library. */
-import { MINUTE, type Nanoseconds, SECOND, toSeconds } from '../../../kernel/time.ts';
+import { MILLISECOND, MINUTE, type Nanoseconds, SECOND, toSeconds } from '../../../kernel/time.ts';
 import type { PoolOptions } from '../../../workload/pool.ts';
 import type { SharedPoolOptions } from '../../../workload/shared-pool.ts';
 import type { Path } from '../../problem.ts';
@@ -37,11 +37,34 @@ const PRESETS_OF_KEYS: Readonly<Record<string, readonly (string | undefined)[]>>
   ...{ pool_recycle: SQLALCHEMY, pool_pre_ping: SQLALCHEMY, pool_use_lifo: SQLALCHEMY },
 };
 
-/** idleTimeout applies only to a pool that can shrink. */
-function hikariSharing(given: PoolFile): SharedPoolOptions {
+/** HikariCP takes a connectionTimeout of 0 as Integer.MAX_VALUE milliseconds. */
+const LONGEST_TIMEOUT = (2 ** 31 - 1) * MILLISECOND;
+const IDLE_TIMEOUT = 10 * MINUTE;
+
+/** Reports that HikariCP does not use a key's value. Does nothing if the file lacks the key. */
+type Adjusted = (key: keyof PoolFile, why: string) => void;
+
+/** Returns the idleTimeout that validateNumerics leaves a pool that can shrink; 0 for none. */
+function idleTimeoutOf(given: PoolFile, adjusted: Adjusted): Nanoseconds {
+  const { idleTimeout = IDLE_TIMEOUT, maxLifetime = DEFAULTS.maxLifetime } = given;
+  if (idleTimeout === 0) return 0;
+  if (maxLifetime > 0 && idleTimeout + SECOND > maxLifetime) {
+    adjusted('idleTimeout', 'is not at least 1 s below maxLifetime, so HikariCP turns it off');
+    return 0;
+  }
+  if (idleTimeout >= 10 * SECOND) return idleTimeout;
+  adjusted('idleTimeout', 'is below 10 s, so HikariCP uses its default of 10 min');
+  return IDLE_TIMEOUT;
+}
+
+function hikariSharing(given: PoolFile, adjusted: Adjusted): SharedPoolOptions {
   const { instances = 1, maximumPoolSize: limit = 10, minimumIdle = limit } = given;
   const kept = Math.min(minimumIdle, limit);
-  const idleTimeout = kept < limit ? (given.idleTimeout ?? 10 * MINUTE) : 0;
+  if (minimumIdle > limit)
+    adjusted('minimumIdle', `exceeds maximumPoolSize, so HikariCP uses ${limit}`);
+  if (kept === limit && given.idleTimeout !== 0 && given.idleTimeout !== IDLE_TIMEOUT)
+    adjusted('idleTimeout', 'has no effect unless minimumIdle is below maximumPoolSize');
+  const idleTimeout = kept < limit ? idleTimeoutOf(given, adjusted) : 0;
   return {
     preset: 'hikaricp',
     instances,
@@ -98,16 +121,24 @@ export function poolOf(
   if (preset === 'sqlalchemy') return queuePoolOf(given);
   for (const [name, least] of LEAST) {
     const time: Nanoseconds = given[name] ?? least;
-    if (time >= least || (time === 0 && name !== 'connectionTimeout')) continue;
+    if (time >= least || (time === 0 && name !== 'validationTimeout')) continue;
     const why = `is below HikariCP's minimum of ${toSeconds(least)} s`;
     findings.problem([...at, name], why);
   }
   const defined = Object.entries(given).filter(
     ([key, value]) => key in DEFAULTS && value !== undefined,
   );
-  const shared = preset && { shared: hikariSharing(given) };
+  const adjusted: Adjusted = (key, why) => {
+    if (given[key] !== undefined) findings.warning('adjusted-value', [...at, key], why);
+  };
+  const shared = preset && { shared: hikariSharing(given, adjusted) };
   const pool: PoolOptions = { ...DEFAULTS, ...Object.fromEntries(defined), ...shared };
   const { keepaliveTime, maxLifetime } = pool;
   const isTooLate = maxLifetime > 0 && keepaliveTime >= maxLifetime;
-  return isTooLate ? { ...pool, keepaliveTime: 0 } : pool;
+  if (isTooLate) adjusted('keepaliveTime', 'is not below maxLifetime, so HikariCP turns it off');
+  return {
+    ...pool,
+    keepaliveTime: isTooLate ? 0 : keepaliveTime,
+    connectionTimeout: pool.connectionTimeout || LONGEST_TIMEOUT,
+  };
 }
