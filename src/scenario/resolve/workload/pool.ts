@@ -38,7 +38,7 @@ const PRESETS_OF_KEYS: Readonly<Record<string, readonly (string | undefined)[]>>
 };
 
 /** HikariCP takes a connectionTimeout of 0 as Integer.MAX_VALUE milliseconds. */
-const LONGEST_TIMEOUT = (2 ** 31 - 1) * MILLISECOND;
+const LONGEST_TIMEOUT = 0x7fff_ffff * MILLISECOND;
 const IDLE_TIMEOUT = 10 * MINUTE;
 
 /** Reports that HikariCP does not use a key's value. Does nothing if the file lacks the key. */
