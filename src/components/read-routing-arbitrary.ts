@@ -30,6 +30,9 @@ export const generatedRoute: Generated = {
       routing: { split },
     };
   },
-  clientKeys: (topology) =>
-    'routing' in topology ? { connect: 'routing.split', reread: '50%' } : {},
+  clientKeys(topology) {
+    if (!('routing' in topology)) return {};
+    // Only a sharded topology has a `workload`, and rereads are not routed to their shard.
+    return { connect: 'routing.split', ...(!('workload' in topology) && { reread: '50%' }) };
+  },
 };

@@ -106,9 +106,12 @@ export const readRouting: Component<
         return [name, { definedAt, next, reads }];
       }),
   },
-  lint: (scenario) => withCode('ignored-key', ignoredPreferences(scenario)),
-  refusals: ({ routing }, destinationOf) =>
-    [...routing.values()].flatMap((route) => refusalsOf(route, destinationOf)),
+  lint: (scenario) => [
+    ...withCode('ignored-key', ignoredPreferences(scenario)),
+    ...withCode('likely-mistake', splitAgain(scenario)),
+  ],
+  refusals: (scenario, destinationOf) =>
+    [...scenario.routing.values()].flatMap((route) => refusalsOf(scenario, route, destinationOf)),
   build: (site, { routing }) => ({
     drivers: new Map(
       [...routing].map(([name, route]) => [`routing.${name}`, driverOf(site, route)]),
@@ -159,7 +162,11 @@ function resolveReads(
 }
 
 /** Refuses the options that need to know which server is behind an endpoint of `reads`. */
-function refusalsOf(route: Route, destinationOf: Site['destinationOf']): Finding[] {
+function refusalsOf(
+  { workload }: Scenario,
+  route: Route,
+  destinationOf: Site['destinationOf'],
+): Finding[] {
   const findings: Finding[] = [];
   const refuse = (key: string, why: string) =>
     findings.push({ path: ['routing', route.name, key], why });
@@ -178,7 +185,25 @@ function refusalsOf(route: Route, destinationOf: Site['destinationOf']): Finding
       'servers; use {window}, session pooling, or one pooler for each standby';
     refuse('read_your_writes', why);
   }
+  if (route.readYourWrites.kind === 'lsn' && workload.layout !== undefined) {
+    const why =
+      'cannot be `lsn` on a sharded database, where each node has its own WAL positions; use ' +
+      '{window}';
+    refuse('read_your_writes', why);
+  }
   return findings;
+}
+
+/** Warns about routes whose reads "on the primary" are sent to a standby by ProxySQL. */
+function splitAgain({ routing, proxysql }: Scenario): Finding[] {
+  return [...routing.values()].flatMap(({ name, writes, readYourWrites }) => {
+    if (readYourWrites.kind === 'none' || writes.kind !== 'proxysql') return [];
+    if (proxysql.get(writes.name)!.rules.length === 0) return [];
+    const why =
+      `falls back to proxysql.${writes.name}, whose rules may send the read to a standby; let ` +
+      '`writes` lead only to the primary';
+    return [{ path: ['routing', name, 'read_your_writes'], why }];
+  });
 }
 
 /** Warns about each `read_preference` of a transaction that a group runs without a route. */

@@ -129,3 +129,17 @@ test('an endpoint that only a route reads from counts as used', () => {
   const { warnings } = load({ reads: 'dns.ro' }, DNS);
   expect(warnings.map(formatProblem).join()).not.toMatch(/no client connects/);
 });
+
+test('read-your-writes is not promised where `writes` cannot keep it', () => {
+  const route = { writes: 'proxysql.p', read_your_writes: { window: '1s' } };
+  const warned = (rules) =>
+    load(route, { proxysql: { p: { rules } } }).warnings.some(
+      ({ code }) => code === 'likely-mistake',
+    );
+  expect([undefined, []].map(warned)).toEqual([true, false]);
+  const citus = {
+    servers: { main: {}, worker: {} },
+    citus: { coordinator: 'main', workers: 'worker' },
+  };
+  expect(run({ reads: 'main', read_your_writes: 'lsn' }, citus)).toMatch(/own WAL positions/);
+});
