@@ -19,7 +19,7 @@ import { odyssey } from './odyssey.ts';
 import { pgbouncer } from './pgbouncer.ts';
 import { prices } from './prices.ts';
 import { proxysql } from './proxysql/definition.ts';
-import { readRouting } from './read-routing.ts';
+import { readRouting } from './read-routing/definition.ts';
 import { shards } from './shards.ts';
 import { storage } from './storage/definition.ts';
 import { vip } from './vip.ts';

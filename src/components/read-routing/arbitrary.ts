@@ -1,5 +1,5 @@
 /** Generates a route whose reads go to standbys, directly or through an endpoint. */
-import type { Generated } from './component.ts';
+import type { Generated } from '../component.ts';
 
 /** The endpoint for reads that comes with each endpoint for writes. */
 const READERS: Readonly<Record<string, string>> = {

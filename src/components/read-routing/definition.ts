@@ -1,14 +1,14 @@
 /** Read/write splitting in the application. */
 
 import { z } from 'zod';
-import type { Host } from '../hardware/host.ts';
-import { type Nanoseconds, NEVER } from '../kernel/time.ts';
-import { isAddress } from '../routing/address.ts';
-import { type ReadReplica, ReadRouter } from '../routing/read-routing.ts';
-import type { Resolving } from '../scenario/catalog.ts';
-import type { ConnectTarget, Scenario } from '../scenario/model.ts';
-import { type Finding, type Path, withCode } from '../scenario/problem.ts';
-import { firstPrimary } from '../scenario/resolve/servers.ts';
+import type { Host } from '../../hardware/host.ts';
+import { type Nanoseconds, NEVER } from '../../kernel/time.ts';
+import { isAddress } from '../../routing/address.ts';
+import { type ReadReplica, ReadRouter } from '../../routing/read-routing.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
+import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
+import { type Finding, type Path, withCode } from '../../scenario/problem.ts';
+import { firstPrimary } from '../../scenario/resolve/servers.ts';
 import {
   duration,
   named,
@@ -18,10 +18,10 @@ import {
   section,
   text,
   word,
-} from '../scenario/schema/values.ts';
-import type { Component, Driver, Site } from './component.ts';
-import { checkPlacement, namesOf, resolveEach } from './helpers.ts';
-import { generatedRoute } from './read-routing-arbitrary.ts';
+} from '../../scenario/schema/values.ts';
+import type { Component, Driver, Site } from '../component.ts';
+import { checkPlacement, namesOf, resolveEach } from '../helpers.ts';
+import { generatedRoute } from './arbitrary.ts';
 
 const readYourWrites = z.union([
   word('none', 'lsn'),
