@@ -90,16 +90,16 @@ export interface Component<
   readonly arbitrary?: Generated;
 }
 
-type PlainValues = Readonly<Record<string, unknown>>;
+export type PlainValues = Readonly<Record<string, unknown>>;
 
 /** How a component is generated. Invalid combinations fail to load and are generated again. */
 export interface Generated {
   /**
    * Returns the component's sections, or nothing to leave it out. `ways` are the `connect` values
-   * that reach the primary also after a failover; there may be none. Keys of a section that exists
-   * already are added to it.
+   * that reach the primary also after a failover; there may be none. `topology` has the sections
+   * drawn so far. Keys of a section that exists already are added to it.
    */
-  sections(draw: Arbitrary, ways: readonly string[]): PlainValues;
+  sections(draw: Arbitrary, ways: readonly string[], topology: PlainValues): PlainValues;
   /** Set if `sections` uses `ways`, so that it runs after the components that provide them. */
   readonly isInFront?: true;
   /** The endpoints `SECTION.NAME` that reach the primary, if the topology has them. */

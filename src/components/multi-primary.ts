@@ -49,6 +49,17 @@ export const multiPrimary: Component<
   links: ({ multiPrimary: spec }) =>
     spec?.servers.map((from) => ({ kind: 'logical', from, to: spec.servers })) ?? [],
   page: 'topology.md',
+  arbitrary: {
+    sections(draw, _, topology) {
+      if (draw.servers > 1 || 'citus' in topology || !draw.onceIn(4)) return {};
+      const options = { conflict: draw.oneOf(POLICIES), apply_delay: `${draw.integer(0, 2)}s` };
+      return {
+        postgresql: { wal_level: 'logical' },
+        servers: { twin: { zone: draw.oneOf(draw.zones) } },
+        multi_primary: { servers: ['pg1', 'twin'], ...options },
+      };
+    },
+  },
   resolve({ context, targets }) {
     const given = context.file.multi_primary;
     if (given === undefined) return { multiPrimary: null };

@@ -47,6 +47,10 @@ export const prices: Component<
 > = {
   sections,
   page: 'topology.md',
+  arbitrary: {
+    sections: (draw) =>
+      draw.onceIn(8) ? { prices: { [draw.oneOf([...priceKeys()])]: draw.integer(0, 9) } } : {},
+  },
   expand,
   resolve: (resolving) => ({ prices: resolve(resolving) }),
 };

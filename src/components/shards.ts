@@ -4,6 +4,7 @@ import type { Scenario } from '../scenario/model.ts';
 import type { Finding, WarningFinding } from '../scenario/problem.ts';
 import { optional } from '../scenario/schema/values.ts';
 import { ShardingEvents } from '../sharding/events.ts';
+import { generatedShards } from './application-shards/arbitrary.ts';
 import { buildShards } from './application-shards/build.ts';
 import { schema } from './application-shards/section.ts';
 import { resolveShards, type ShardsSpec } from './application-shards/spec.ts';
@@ -29,6 +30,7 @@ export const shards: Component<
     return [{ kind: 'shard', from: 'shards.router', to }];
   },
   page: 'routing.md',
+  arbitrary: generatedShards,
   resolve: (resolving) => ({ shards: resolveShards(resolving) }),
   layout({ file }, { groups }) {
     if (file.shards === undefined) return undefined;

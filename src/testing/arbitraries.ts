@@ -79,7 +79,7 @@ export const arbitrarySettings = (): Arbitrary<PlainValues> => valuesFrom(drawSe
 
 /**
  * Zones and servers with an HA manager (Patroni with any DCS, tags and fencing, or another), and
- * optionally HAProxy, DNS and a virtual IP. The result runs with any workload.
+ * any other components. Keep its `postgresql` settings, which some of those need.
  */
 export const arbitraryTopology = (): Arbitrary<PlainValues> =>
   fitting(drawTopology, (values) => runs({ ...values, workload: { clients: { app: {} } } }));

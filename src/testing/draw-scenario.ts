@@ -52,7 +52,10 @@ export function drawScenario(choices: Choices): PlainValues {
     seed: choices.integer(0, 1000),
     duration: writeDuration(choices.integer(1, 10) * 1e9),
     ...topology,
-    postgresql: drawSettings(choices),
+    postgresql: {
+      ...drawSettings(choices),
+      ...(topology['postgresql'] as PlainValues | undefined),
+    },
     workload: {
       ...(topology['workload'] as PlainValues | undefined),
       ...drawWorkload(choices, waysToPrimary(topology), clientKeys(topology)),

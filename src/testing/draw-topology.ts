@@ -24,7 +24,7 @@ const GENERATED = COMPONENTS.flatMap(({ arbitrary }) => arbitrary ?? []).sort(
 const WAITS = { synchronous_standby_names: '*' };
 
 /**
- * Generates zones, one to three servers, an HA manager and routing. The first manager of the
+ * Generates zones, one to three servers, an HA manager and components. The first manager of the
  * catalog is as likely as all others and none together.
  */
 export function drawTopology(choices: Choices): PlainValues {
@@ -32,7 +32,7 @@ export function drawTopology(choices: Choices): PlainValues {
   const [first, ...others] = MANAGERS;
   const usual = onceIn(choices, 2) ? first : undefined;
   const servers = drawServers(choices, count, usual?.readsTags === true);
-  const manager = usual ?? oneOf(choices, [...others, undefined]);
+  const manager = usual ?? (onceIn(choices, 4) ? undefined : oneOf(choices, others));
   const draw: Arbitrary = {
     servers: count,
     zones: ZONES,
@@ -42,12 +42,12 @@ export function drawTopology(choices: Choices): PlainValues {
     shuffled: (list) => shuffled(choices, list),
     settings: (facts) => drawTool(choices, facts),
   };
-  const topology = drawComponents(draw, {
+  const cluster = {
     network: { zones: Object.fromEntries(ZONES.map((zone) => [zone, 'us-east-1'])) },
     servers,
     ...manager?.arbitrary(draw),
-  });
-  return manager === undefined ? withStorage(draw, topology) : topology;
+  };
+  return drawComponents(draw, manager === undefined ? withStorage(draw, cluster) : cluster);
 }
 
 /** Puts most of the clusters without an HA manager on separated storage. */
@@ -83,8 +83,10 @@ function drawComponents(draw: Arbitrary, cluster: PlainValues): PlainValues {
   const topology = { ...cluster };
   for (const { sections } of GENERATED) {
     const ways = [...(isManaged ? [] : ['pg1']), ...waysToPrimary(topology)];
-    for (const [name, section] of Object.entries(sections(draw, ways)))
-      topology[name] = { ...(topology[name] as object | undefined), ...(section as object) };
+    for (const [name, section] of Object.entries(sections(draw, ways, topology))) {
+      const before = topology[name] as object | undefined;
+      topology[name] = before === undefined ? section : { ...before, ...(section as object) };
+    }
   }
   return topology;
 }

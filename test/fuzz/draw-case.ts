@@ -2,6 +2,7 @@
  * Draws a whole scenario from a seed: an HA manager, a DCS, replication modes, versions, routing,
  * clients and faults. Rates are low and timeouts short, so that a short run sees a whole failover.
  */
+import { clusterServers, someOf } from '../../src/components/draws.ts';
 import { Random } from '../../src/kernel/index.ts';
 import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { loadScenario } from '../../src/run/load.ts';
@@ -65,10 +66,21 @@ function drawValues(choices: Choices): PlainValues {
       topology[section] = { ...draw(choices), ...(topology[section] as object) };
   }
   const version = choices.integer(13, 18);
-  const servers = drawStandbys(choices, topology.servers as Record<string, PlainValues>);
-  const hasLogical = onceIn(choices, 3);
-  const ways = waysToPrimary(topology);
-  const hasRouting = onceIn(choices, 4);
+  const given = topology.servers as Record<string, PlainValues>;
+  const servers = 'multi_primary' in topology ? given : drawStandbys(choices, given);
+  const writers = [...clusterServers({ servers }), ...('twin' in servers ? ['twin'] : [])];
+  const { main } = (topology.cache ?? {}) as PlainValues;
+  // The library's generator leaves write-behind out, because it breaks the usual invariants.
+  if (main && onceIn(choices, 3)) {
+    const connect = clientKeys(topology).connect;
+    const target = 'shards' in topology ? { connect } : {};
+    topology.cache = { main: { ...main, pattern: 'write-behind', ...target } };
+  }
+  const key = '\\set aid random(1, 20) * 4999\n';
+  const cached = {
+    write: `${key}UPDATE pgbench_accounts SET abalance = 0 WHERE aid = :aid;`,
+    read: `${key}SELECT abalance FROM pgbench_accounts WHERE aid = :aid;`,
+  };
   return {
     duration: `${choices.integer(10, 'patroni' in topology ? 45 : 35)}s`,
     ...topology,
@@ -78,38 +90,33 @@ function drawValues(choices: Choices): PlainValues {
       shared_buffers: '8MB',
       ...(onceIn(choices, 3) ? drawSettings(choices) : {}),
       ...drawReplication(choices),
-      ...(hasLogical ? { wal_level: 'logical' } : {}),
+      ...(topology.postgresql as object),
     },
-    servers: { ...servers, ...(hasLogical ? drawSubscribers(choices) : {}) },
-    ...(hasLogical ? { logical: { feed: drawPublication(choices, version) } } : {}),
-    ...(hasRouting ? { routing: { split: drawRouting(choices, ways, Object.keys(servers)) } } : {}),
+    servers,
     workload: {
+      ...(topology.workload as object),
       pgbench: { scale: 1 },
       transactions: {
         write: { builtin: oneOf(choices, ['simple-update', 'tpcb-like']) },
         read: { builtin: 'select-only' },
+        ...(main && !onceIn(choices, 3) ? cached : {}),
       },
-      clients: drawClients(
-        choices,
-        hasRouting ? ['routing.split'] : ways,
-        Object.keys(servers),
-        clientKeys(topology),
-      ),
+      clients: drawClients(choices, waysToPrimary(topology), writers, clientKeys(topology)),
     },
   };
 }
 
 /** Each entry is included with a probability of 1 / `times`. */
 function some(choices: Choices, times: number, options: Record<string, readonly unknown[]>) {
-  const chosen = Object.entries(options).filter(() => onceIn(choices, times));
-  return Object.fromEntries(chosen.map(([key, values]) => [key, oneOf(choices, values)]));
+  const draw = { onceIn: (n) => onceIn(choices, n), oneOf: (list) => oneOf(choices, list) };
+  return someOf(draw, times, options);
 }
 
 function drawStandbys(choices: Choices, drawn: Record<string, PlainValues>): PlainValues {
   const servers = { ...drawn };
   if ('pg3' in servers && onceIn(choices, 4)) servers.pg4 = { zone: 'a', standby_of: 'pg3' };
   if (!('pg2' in servers) && !onceIn(choices, 4)) servers.pg2 = { zone: 'b', standby_of: 'pg1' };
-  for (const name of Object.keys(servers).slice(1)) {
+  for (const name of clusterServers({ servers }).slice(1)) {
     const delay = some(choices, 8, { recovery_min_apply_delay: ['1s', '20s'] });
     servers[name] = { ...servers[name], ...some(choices, 3, { slot: [true] }), ...delay };
   }
@@ -134,41 +141,6 @@ function drawReplication(choices: Choices): PlainValues {
       statement_timeout: ['20ms', '2s'],
     }),
     ...(onceIn(choices, 5) ? { ...archive, ...some(choices, 2, { archive_timeout: ['5s'] }) } : {}),
-  };
-}
-
-function drawSubscribers(choices: Choices): PlainValues {
-  const sub = { zone: 'c', postgresql: some(choices, 4, { version: [18] }) };
-  return { sub, ...(onceIn(choices, 5) ? { sub2: { zone: 'b', standby_of: 'sub' } } : {}) };
-}
-
-function drawPublication(choices: Choices, version: number): PlainValues {
-  const starts = some(choices, 2, { starts: ['0s', '1s', '4s'] });
-  // Copying pgbench_accounts takes as long as several cases.
-  const isSmall = 'starts' in starts && !onceIn(choices, 10);
-  return {
-    publisher: version >= 16 && onceIn(choices, 8) ? 'pg2' : 'pg1',
-    subscribers: 'sub',
-    ...starts,
-    ...(isSmall ? { tables: ['pgbench_tellers', 'pgbench_branches', 'pgbench_history'] } : {}),
-    ...some(choices, 4, {
-      connect_timeout: ['2s'],
-      slot_copies: ['2s'],
-      slot_recreated: ['1s'],
-      synchronous_commit: ['on'],
-      ...(version >= 14 ? { streaming: ['on'] } : {}),
-      ...(version >= 17 ? { failover: [true] } : {}),
-    }),
-    ...some(choices, 12, { cutover: [{ at: '8s' }] }),
-  };
-}
-
-function drawRouting(choices: Choices, ways: string[], servers: string[]): PlainValues {
-  return {
-    writes: oneOf(choices, ['pg1', ...ways]),
-    reads: servers,
-    balance: oneOf(choices, ['random', 'round-robin', 'nearest', 'least-lag']),
-    ...some(choices, 2, { read_your_writes: ['lsn', { window: '1s' }], max_lag: ['1s'] }),
   };
 }
 

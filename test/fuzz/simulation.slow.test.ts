@@ -1,6 +1,10 @@
 /** A sample of the random scenarios. `npm run fuzz` runs any number of them; see `main.ts`. */
 import { describe, expect, test } from 'vitest';
+import { COMPONENTS } from '../../src/components/catalog.ts';
 import { FAULT_NAMES } from '../../src/components/faults/catalog.ts';
+import { highAvailability } from '../../src/components/high-availability.ts';
+import { STORAGE_KINDS } from '../../src/components/storage/catalog.ts';
+import { storage } from '../../src/components/storage/definition.ts';
 import { sampleOf } from '../helpers/sample.ts';
 import { defectsOf } from './check-case.ts';
 import { drawCase } from './draw-case.ts';
@@ -13,15 +17,23 @@ describe('random topologies under random faults', () => {
     expect(defectsOf(drawCase(seed).run)).toEqual([]);
   });
 
-  test('the seeds have every HA manager, kind of routing and fault', () => {
+  test('every component has a generator', () => {
+    // HA managers and kinds of storage are drawn from their own catalogs.
+    const others = COMPONENTS.filter((each) => each !== highAvailability && each !== storage);
+    const without = others.filter(({ arbitrary }) => arbitrary === undefined);
+    expect(without.map(({ sections }) => Object.keys(sections))).toEqual([]);
+  });
+
+  test('the seeds have every section of every component, kind of storage and fault', () => {
     const seen = new Set<string>();
     for (const { values, run } of SEEDS.map((seed) => drawCase(seed))) {
       for (const section of Object.keys(values)) seen.add(section);
+      for (const { kind } of run.scenario.volumes.values()) seen.add(`${kind} storage`);
       for (const { kind } of run.scenario.faults) seen.add(kind);
     }
-    const managers = ['patroni', 'on_call', 'pg_auto_failover', 'cloudnative_pg', 'repmgr'];
-    const others = ['rds', 'aurora', 'etcd', 'consul', 'zookeeper', 'kubernetes', 'logical'];
-    const wanted = [...managers, ...others, 'haproxy', 'dns', 'vip', 'routing', ...FAULT_NAMES];
+    const sections = COMPONENTS.flatMap((each) => Object.keys(each.sections));
+    const kinds = STORAGE_KINDS.flatMap(({ kind, build }) => (build ? `${kind} storage` : []));
+    const wanted = [...sections, ...kinds, ...FAULT_NAMES];
     expect(wanted.filter((name) => !seen.has(name))).toEqual([]);
   });
 });

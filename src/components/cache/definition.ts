@@ -1,5 +1,6 @@
 /** Redis-style application caches. */
 
+import { POLICIES } from '../../caching/settings.ts';
 import type { DaemonSpec } from '../../scenario/catalog.ts';
 import type { Component } from '../component.ts';
 import { build, INFO_REPLICATION, workerHost, workersOf } from './build.ts';
@@ -50,6 +51,7 @@ export const cache: Component<
         pattern: draw.onceIn(2) ? 'cache-aside' : 'write-through',
         ttl: draw.onceIn(2) ? '1s' : '1h',
         single_flight: draw.onceIn(2),
+        ...(draw.onceIn(3) && { memory: '2kB', policy: draw.oneOf(POLICIES) }),
         ...(connect !== undefined && draw.onceIn(3) && { invalidate: 'notify', connect }),
         ...(draw.onceIn(2) && { replica: { failover_after: '2s' } }),
       };

@@ -1,5 +1,6 @@
 /** Makes the generated cluster the coordinator of two or three workers. */
 import type { Generated } from '../component.ts';
+import { clusterServers } from '../draws.ts';
 
 const DISTRIBUTE = {
   pgbench_accounts: 'aid',
@@ -27,7 +28,8 @@ export const generatedCitus: Generated = {
   },
   clientKeys(topology) {
     if (!('citus' in topology)) return {};
-    const hosts = Object.keys(topology['servers'] as object).filter((name) => name !== 'worker');
+    if ('pgbouncer' in topology) return { connect: 'pgbouncer.main' };
+    const hosts = clusterServers(topology);
     return { connect: { hosts, target_session_attrs: 'read-write', connect_timeout: '2s' } };
   },
 };

@@ -1,6 +1,7 @@
 /** The `fencing` and `stonith` sections. `build.ts` builds the agents for a manager. */
 
 import { longestFencing } from '../../ha/fencing/stonith.ts';
+import { WATCHDOG_FACTS } from '../../ha/patroni-settings.ts';
 import { STONITH_FACTS, type StonithSettings } from '../../ha/stonith-settings.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import type { WarningFinding } from '../../scenario/problem.ts';
@@ -80,6 +81,21 @@ export interface FencingFields {
 
 export const fencing: Component<typeof sections, FencingFields> = {
   sections,
+  arbitrary: {
+    sections(draw, _, topology) {
+      const supported = managerIn(topology as ScenarioFile).manager?.fencing ?? [];
+      const layers = supported
+        .filter(() => draw.onceIn(4))
+        .map((layer) => (layer === 'lease' ? 'none' : layer));
+      return {
+        ...(layers.length > 0 && { fencing: layers }),
+        ...(layers.includes('watchdog') && {
+          patroni: { watchdog: draw.settings(WATCHDOG_FACTS) },
+        }),
+        ...(layers.includes('stonith') && { stonith: draw.settings(STONITH_FACTS) }),
+      };
+    },
+  },
   resolve: ({ context, servers }) => ({
     fencing: resolveLayers(context),
     stonith: resolveStonith(context, servers.servers),

@@ -11,6 +11,7 @@ import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import type { Component } from '../component.ts';
 import { resolveEach } from '../helpers.ts';
 import { managerIn } from '../managers/catalog.ts';
+import { generatedLogical } from './arbitrary.ts';
 import { build, subscriptionName } from './build.ts';
 import { logicalFindings } from './refusals.ts';
 import { sections } from './section.ts';
@@ -28,6 +29,7 @@ export const logical: Component<
       to: subscribers,
     })),
   page: 'topology.md',
+  arbitrary: generatedLogical,
   resolve: (resolving) => ({ logical: resolve(resolving) }),
   refusals: logicalFindings,
   extendsServers: true,

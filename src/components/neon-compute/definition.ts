@@ -10,6 +10,7 @@ import { ComputeBranch } from '../../serverless/branch.ts';
 import { Compute } from '../../serverless/compute.ts';
 import { ComputeProxy } from '../../serverless/proxy.ts';
 import type { Built, Component, Site } from '../component.ts';
+import { someOf } from '../draws.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { namesOf, targetOf } from '../helpers.ts';
 import { FILE_CACHE_SHARE, type NeonSpec, type RunningNeon } from '../storage/neon.ts';
@@ -24,6 +25,19 @@ export const neonCompute: Component<
 > = {
   sections,
   page: 'topology.md',
+  arbitrary: {
+    ways: ['neon.pg1', `neon.pg1${POOLED}`],
+    sections(draw, _, { servers }) {
+      const { storage } = (servers as { pg1: { storage?: { kind: string } } }).pg1;
+      if (storage?.kind !== 'neon') return {};
+      const options = {
+        suspend_after: ['1s'],
+        suspended: [true],
+        compute_units: [{ min: 1, max: 2 }],
+      };
+      return { neon: { pg1: someOf(draw, 2, options) } };
+    },
+  },
   resolve: (resolving) => ({ neon: resolveComputes(resolving) }),
   endpoints: {
     section: 'neon',

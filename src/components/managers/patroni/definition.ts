@@ -3,8 +3,7 @@
 import { slotNameOf } from '../../../ha/patroni/member-slots.ts';
 import { SELECTORS } from '../../../ha/patroni/pods.ts';
 import { behaviourOf } from '../../../ha/patroni/versions.ts';
-import { PATRONI_FACTS, PATRONI_PARAMETERS, WATCHDOG_FACTS } from '../../../ha/patroni-settings.ts';
-import { STONITH_FACTS } from '../../../ha/stonith-settings.ts';
+import { PATRONI_FACTS, PATRONI_PARAMETERS } from '../../../ha/patroni-settings.ts';
 import { MILLISECOND, SECOND } from '../../../kernel/time.ts';
 import type { Cause, Delay } from '../../outage-causes.ts';
 import { STORE_NAMES, storeKind } from '../../stores/catalog.ts';
@@ -71,13 +70,9 @@ export const patroni: Manager<typeof sections, Patroni, Service> = {
   arbitrary(draw) {
     const store = draw.oneOf(STORE_NAMES);
     const members = draw.shuffled(draw.zones).slice(0, draw.oneOf([1, 3, 3]));
-    const layers = ['none', 'watchdog', 'stonith', 'storage'].filter(() => draw.onceIn(4));
-    const watchdog = layers.includes('watchdog') ? draw.settings(WATCHDOG_FACTS) : null;
     return {
-      patroni: { ...draw.settings(PATRONI_FACTS), ...(watchdog ? { watchdog } : {}) },
+      patroni: draw.settings(PATRONI_FACTS),
       [store]: { members, ...draw.settings(storeKind(store).facts) },
-      ...(layers.length > 0 ? { fencing: layers } : {}),
-      ...(layers.includes('stonith') ? { stonith: draw.settings(STONITH_FACTS) } : {}),
     };
   },
 };
