@@ -27,6 +27,7 @@ import {
   poolerDaemons,
   poolerKeys,
   poolerRefusals,
+  sidecarFreeHosts,
   zeroIsUnlimited,
 } from './poolers.ts';
 
@@ -143,6 +144,7 @@ export const odyssey: Component<
       }),
   },
   daemons: (fields) => poolerDaemons('odyssey', fields.odyssey),
+  freeHosts: (scenario) => sidecarFreeHosts(scenario, scenario.odyssey),
   daemonTitle: (target) => (target.kind === 'odyssey' ? `Odyssey ${target.pool}` : undefined),
   metricSubjects: (fields) => ({ poolers: [...fields.odyssey.keys()] }),
   refusals: (scenario) => poolerRefusals('odyssey', scenario.odyssey, scenario),

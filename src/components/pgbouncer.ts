@@ -33,6 +33,7 @@ import {
   poolerDaemons,
   poolerKeys,
   poolerRefusals,
+  sidecarFreeHosts,
 } from './poolers.ts';
 import { shorter } from './suggested-settings.ts';
 
@@ -122,6 +123,7 @@ export const pgbouncer: Component<
       ]),
   },
   daemons: (fields) => poolerDaemons('pgbouncer', fields.pgbouncer),
+  freeHosts: (scenario) => sidecarFreeHosts(scenario, scenario.pgbouncer),
   metricSubjects: (fields) => ({ pools: [...fields.pgbouncer.keys()] }),
   daemonTitle: (target) => (target.kind === 'pgbouncer' ? `PgBouncer ${target.pool}` : undefined),
   refusals: (scenario) => poolerRefusals('pgbouncer', scenario.pgbouncer, scenario),

@@ -114,6 +114,14 @@ function sidecarHosts({ context, hosts }: Resolving, endpoint: string): string[]
   return [...new Set(names)];
 }
 
+/** Returns the sidecars' cost-free hosts, which a pilot run needs also without their clients. */
+export function sidecarFreeHosts({ network }: Scenario, specs: PoolerSpecs) {
+  const used = new Set([...specs.values()].flatMap(({ hosts }) => hosts));
+  return [...network.zones.keys()]
+    .filter((zone) => used.has(freeHostName('clients', zone)))
+    .map((zone) => ({ use: 'clients', zone }));
+}
+
 /** Returns each instance's name within its section: NAME, or NAME.HOST for one of several. */
 function instancesOf({ name, hosts }: PoolerSpec): { pool: string; host: string }[] {
   return hosts.map((host) => ({ pool: hosts.length === 1 ? name : `${name}.${host}`, host }));

@@ -196,3 +196,18 @@ test.each(['\\if 0\nSELECT 1;\n\\endif', '\\sleep 0\n\\if 0\nSELECT 1;\n\\endif'
     expect(result.cost.transactions).toBeGreaterThan(0);
   },
 );
+
+test.each(['pgbouncer', 'odyssey'])('%s sidecars in two zones allow a warm start', (pooler) => {
+  const group = (zone) => ({ zone, rate: '20/s', run: 'select-only', connect: `${pooler}.local` });
+  const file = {
+    duration: '1s',
+    network: { zones: { a: 'us-east-1', b: 'us-east-1' } },
+    postgresql: { shared_buffers: '8MB' }, // smaller than the data, so that pilots run
+    servers: { pg1: { zone: 'a' } },
+    [pooler]: { local: { server: 'pg1', sidecar: true } },
+    workload: { pgbench: { scale: 1 }, clients: { near: group('a'), far: group('b') } },
+  };
+  const result = resultOf(JSON.stringify(file));
+  expect(defectsIn(result)).toEqual([]);
+  expect(result.metrics.errors).toBe(0);
+});
