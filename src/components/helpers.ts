@@ -7,7 +7,8 @@ import { naturalEntries } from '../scenario/natural-order.ts';
 import type { Path } from '../scenario/problem.ts';
 import type { Hosts, Placement } from '../scenario/resolve/hosts.ts';
 import { firstPrimary } from '../scenario/resolve/servers.ts';
-import type { Site } from './component.ts';
+import type { PlainValues, Site } from './component.ts';
+import type { Arbitrary } from './managers/manager.ts';
 
 /** Resolves each entry of a section of named entries, in natural order. */
 export function resolveEach<Given, Spec>(
@@ -55,4 +56,19 @@ export function killable(program: Omit<Program, 'restart'>): Program {
     },
     restart: null,
   };
+}
+
+/** Returns each key with a probability of 1 / `times`, and with one of its values. */
+export function someOf(
+  draw: Pick<Arbitrary, 'onceIn' | 'oneOf'>,
+  times: number,
+  options: Readonly<Record<string, readonly unknown[]>>,
+): PlainValues {
+  const chosen = Object.entries(options).filter(() => draw.onceIn(times));
+  return Object.fromEntries(chosen.map(([key, values]) => [key, draw.oneOf(values)]));
+}
+
+/** Returns the names of the generated cluster's servers: `pg1` and its standbys. */
+export function clusterServers({ servers }: PlainValues): string[] {
+  return Object.keys(servers as object).filter((name) => /^pg\d$/.test(name));
 }

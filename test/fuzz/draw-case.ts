@@ -2,7 +2,7 @@
  * Draws a whole scenario from a seed: an HA manager, a DCS, replication modes, versions, routing,
  * clients and faults. Rates are low and timeouts short, so that a short run sees a whole failover.
  */
-import { clusterServers, someOf } from '../../src/components/draws.ts';
+import { clusterServers, someOf } from '../../src/components/helpers.ts';
 import { Random } from '../../src/kernel/index.ts';
 import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { loadScenario } from '../../src/run/load.ts';

@@ -1,6 +1,6 @@
 /** Makes the generated cluster one of two shards, with any way to reach them. */
 import type { Generated, PlainValues } from '../component.ts';
-import { someOf } from '../draws.ts';
+import { someOf } from '../helpers.ts';
 
 const STRATEGIES = [
   { by: 'hash' },

@@ -1,6 +1,6 @@
 /** Makes the generated cluster the coordinator of two or three workers. */
 import type { Generated } from '../component.ts';
-import { clusterServers } from '../draws.ts';
+import { clusterServers } from '../helpers.ts';
 
 const DISTRIBUTE = {
   pgbench_accounts: 'aid',

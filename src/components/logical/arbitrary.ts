@@ -1,6 +1,6 @@
 /** Adds a subscriber to the generated cluster. Options that its version lacks fail to load. */
 import type { Generated } from '../component.ts';
-import { someOf } from '../draws.ts';
+import { someOf } from '../helpers.ts';
 
 const SMALL_TABLES = ['pgbench_tellers', 'pgbench_branches', 'pgbench_history'];
 

@@ -10,9 +10,8 @@ import { ComputeBranch } from '../../serverless/branch.ts';
 import { Compute } from '../../serverless/compute.ts';
 import { ComputeProxy } from '../../serverless/proxy.ts';
 import type { Built, Component, Site } from '../component.ts';
-import { someOf } from '../draws.ts';
 import { freeHostName } from '../free-hosts.ts';
-import { namesOf, targetOf } from '../helpers.ts';
+import { namesOf, someOf, targetOf } from '../helpers.ts';
 import { FILE_CACHE_SHARE, type NeonSpec, type RunningNeon } from '../storage/neon.ts';
 import { type ComputeSpec, POOLED, resolveComputes, sections } from './section.ts';
 
