@@ -1,6 +1,6 @@
 /** Reads PostgreSQL settings from postgresql.conf, SHOW ALL and pg_settings. */
 
-import { findSetting, POSTGRES_VERSIONS } from '../postgres/guc/settings.ts';
+import { CHOSEN_BY_INITDB, findSetting, POSTGRES_VERSIONS } from '../postgres/guc/settings.ts';
 import { INCLUDES, readSettingsText } from '../postgres/guc/settings-text.ts';
 import type { Draft } from './draft.ts';
 import { listOf } from './notes.ts';
@@ -19,10 +19,11 @@ export interface SettingRow {
 
 /** Values that apply only to the session that read them, or to its role. */
 const OF_SESSION = ['client', 'session', 'user', 'database user'];
-/** Values that nobody configured. The server computes those with the source `override`. */
+/**
+ * Values that nobody configured. The server computes those with the source `override`. The
+ * choices of initdb have one of these sources too, whatever their value.
+ */
 const NOT_CONFIGURED = ['default', 'override'];
-/** The choices of initdb have one of those sources, whatever their value. */
-const OF_INITDB = ['data_checksums', 'wal_segment_size'];
 const REQUIRED = ['name', 'setting'];
 
 /** Whether the value of the session that read a row hides the server's. */
@@ -38,7 +39,7 @@ export function addSettingRows(draft: Draft, source: string, rows: readonly Sett
     if (name === 'server_version_num') draft.version = Math.floor(Number(setting) / 10_000) || null;
     const isConfigured = !isMasked(row) && !NOT_CONFIGURED.includes(row.source ?? '');
     // A number without a unit is in the setting's own unit, in postgresql.conf as in pg_settings.
-    if (isConfigured || OF_INITDB.includes(name) || isServiceSetting(name))
+    if (isConfigured || CHOSEN_BY_INITDB.includes(name) || isServiceSetting(name))
       draft.setting(source, name, setting);
   }
   const masked = rows.filter((row) => isMasked(row) && isUsed(row.name)).map(({ name }) => name);

@@ -38,10 +38,6 @@ export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue
       const fact = findSetting(name, version);
       const parsed = fact && parseSetting(fact, given.value);
       if (parsed?.ok && isDefault(draft, fact!, parsed.value, version)) continue;
-      if (name === 'wal_segment_size' && parsed?.ok) {
-        const what = `wal_segment_size is ${spelled(fact!, parsed.value)}, but the model has 16MB`;
-        draft.notes.warning(source, `${what}, so it switches and archives segments at other times`);
-      }
       if (fact && !isSettable(fact)) continue;
       if (fact === undefined || !isUsed(fact.name)) unused.push(name);
       else if (isFormula(fact, given.value)) {

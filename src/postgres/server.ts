@@ -129,6 +129,8 @@ export class Server implements Listener<WireMessage> {
   inRecovery = false;
   /** False during a smart shutdown, which waits for existing sessions. */
   takesSessions = true;
+  /** The nanoseconds for which flow control pauses a backend after its commit; 0 for none. */
+  throttleDelay = 0;
   /** False if clients cannot reach the server while it is a standby. */
   listensAsStandby = true;
   /** Transactions that have written and not ended. */

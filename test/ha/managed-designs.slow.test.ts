@@ -165,3 +165,62 @@ describe("Patroni's replica service", () => {
     expect(problems(scenario).join()).toContain('if its DCS is `kubernetes`');
   });
 });
+
+describe('flow control of a Multi-AZ DB cluster', () => {
+  const servers = (delay) =>
+    `main: {zone: a}, b: {zone: b, standby_of: main}, c: {zone: c, standby_of: main, ${delay}}`;
+  const tps = (target, delay) => {
+    const rds = `rds: {deployment: cluster, target_standby_apply_lag: ${target}}`;
+    const app = 'app: {zone: a, think: 100ms, run: write, connect: main}';
+    return run(text(rds, servers(delay), app, '', 20)).metrics['throughput.tps'];
+  };
+
+  it('slows the writer only while a reader lags by more than the target', () => {
+    const free = tps('1min', 'recovery_min_apply_delay: 1h');
+    expect(tps('1s', 'recovery_min_apply_delay: 1h')).toBeLessThan(0.9 * free);
+    expect(tps('1s', 'recovery_min_apply_delay: 0')).toBeGreaterThan(0.9 * free);
+  });
+});
+
+describe('what the services always do', () => {
+  const MB = 2 ** 20;
+  const big = 'hardware: {db: {instance: db.r6g.12xlarge}}';
+  const settingsOf = (sections, servers) =>
+    [...load(minimal(sections, servers)).scenario.servers.values()].at(-1).settings;
+
+  it('RDS archives a whole segment for each small write, five minutes apart', () => {
+    const app = 'app: {every: 5min, run: write, connect: pg1}';
+    const scenario = text('hardware: {db: {instance: db.t3.medium}}', 'pg1: {}', app, '', 1000);
+    const { wal } = instancesAt(scenario, 990).get('pg1').server;
+    expect(wal.archiver.archived).toBe(3);
+    expect(Math.floor(wal.insertLsn / (64 * MB))).toBe(3);
+  });
+
+  it.each(['', 'aurora: {}'])('parallel workers follow the vCPUs, and TLS is on: %s', (service) => {
+    expect(settingsOf(`${big}\n${service}`)).toMatchObject({
+      max_parallel_workers: 48 / 2,
+      max_worker_processes: 48 * 2,
+      ssl: true,
+    });
+  });
+
+  it('Aurora keeps hot_standby_feedback on', () => {
+    const sections = 'aurora: {}\npostgresql: {hot_standby_feedback: off}';
+    expect(settingsOf(sections).hot_standby_feedback).toBe(true);
+    expect(warnings(minimal(sections)).join()).toContain('always turns it on');
+  });
+
+  it('wal_segment_size is a power of two, and the same in a cluster', () => {
+    const refusal = (...given) => JSON.stringify(simulate(load(minimal(...given)).runs[0]).refused);
+    expect(refusal('postgresql: {wal_segment_size: 24MB}')).toContain('power of two');
+    const servers = '{pg1: {postgresql: {wal_segment_size: 32MB}}, pg2: {standby_of: pg1}}';
+    expect(refusal('', servers)).toContain('the same wal_segment_size');
+  });
+
+  it('Citus on an RDS class runs with a warning', () => {
+    const sections = `${big}\ncitus: {coordinator: pg1, workers: [pg2]}`;
+    expect(warnings(minimal(sections, '{pg1: {}, pg2: {}}')).join()).toContain(
+      'RDS does not offer',
+    );
+  });
+});

@@ -57,14 +57,13 @@ async function importSettings(...rows) {
 
 describe('pg_settings', () => {
   test("gives initdb's choices, which have no source of their own", async () => {
-    const { postgresql, warnings, check } = await importSettings(
+    const { postgresql, check } = await importSettings(
       'server_version,18.1,default',
       'data_checksums,off,default',
       'wal_segment_size,33554432,default',
       'wal_buffers,512,override',
     );
-    expect(postgresql).toEqual({ version: 18, data_checksums: 'off' });
-    expect(warnings).toContain('wal_segment_size is 32MB');
+    expect(postgresql).toEqual({ version: 18, data_checksums: 'off', wal_segment_size: '32MB' });
     expect(await check()).toBe(0);
   });
 

@@ -116,6 +116,7 @@ describe('RDS formulas', () => {
     ['GREATEST($' + '{DBInstanceVCPU/2}, 2)', 4],
     ['SUM({AllocatedStorage*3/4},-50)', 700],
     ['GREATEST({log(DBInstanceClassMemory/21474836480)*600},200)', 1200],
+    ['{log(7)*600}', 1200],
     ['greatest({log(DBInstanceVCPU/10)*600},200)', 200],
   ])('%s is %d', (text, value) => {
     const formula = parseFormula(text);

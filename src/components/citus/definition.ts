@@ -10,6 +10,7 @@ import { ShardingEvents } from '../../sharding/events.ts';
 import type { Component } from '../component.ts';
 import { generatedCitus } from './arbitrary.ts';
 import { buildCitus } from './build.ts';
+import { lintHosting } from './hosting.ts';
 import { type CitusSpec, citusLayout, resolveCitus } from './resolve.ts';
 import { sections } from './section.ts';
 
@@ -37,6 +38,7 @@ function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
   const { citus: spec, servers, workload } = scenario;
   if (spec === null) return [];
   const findings = ignoredKeys(file, { 'citus.version': NO_EFFECT });
+  findings.push(...lintHosting(scenario, [spec.coordinator, ...spec.workers]));
   if (spec.settings.shardCount < spec.initialWorkers) {
     const why = `is below the ${spec.initialWorkers} workers, so some of them hold no shard`;
     findings.push({ code: 'likely-mistake', path: ['citus', 'shard_count'], why });

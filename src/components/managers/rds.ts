@@ -1,13 +1,22 @@
 /** Amazon RDS Multi-AZ, as a DB instance or a DB cluster. */
 
 import type { Deployment } from '../../ha/aws/deployment.ts';
+import { flowControl } from '../../ha/aws/flow-control.ts';
 import { MultiAzCluster } from '../../ha/aws/multi-az-cluster.ts';
 import { MultiAzInstance } from '../../ha/aws/multi-az-instance.ts';
 import { WithReadReplicas } from '../../ha/aws/read-replicas.ts';
 import { HEALTH_CHECK_FACTS } from '../../ha/aws/settings.ts';
-import { SECOND } from '../../kernel/time.ts';
+import { MINUTE, type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import { type DurationSpec, mostOf, toDistribution } from '../../scenario/duration-spec.ts';
-import { law, name, oneOrMore, optional, section, word } from '../../scenario/schema/values.ts';
+import {
+  duration,
+  law,
+  name,
+  oneOrMore,
+  optional,
+  section,
+  word,
+} from '../../scenario/schema/values.ts';
 import type { Cause } from '../outage-causes.ts';
 import {
   type AwsSpec,
@@ -35,6 +44,11 @@ const schema = section('rds', {
     'the standbys that are read replicas: asynchronous, readable and never promoted; default ' +
       'those after the first (`instance`) or the first two (`cluster`) in order of name',
   ),
+  target_standby_apply_lag: optional(
+    duration,
+    "for `cluster`: the lag of a reader above which flow control slows the writer's commits; " +
+      'default 2min',
+  ),
   ...healthCheckKeys,
   attachment: optional(
     law,
@@ -53,6 +67,8 @@ export interface RdsSpec extends AwsSpec {
   readonly attachment: DurationSpec;
   /** The standbys that are never promoted. */
   readonly readReplicas: readonly string[];
+  /** The replay lag at which a Multi-AZ DB cluster's flow control starts. */
+  readonly targetLag: Nanoseconds;
 }
 
 export const rds: Manager<typeof sections, RdsSpec> = {
@@ -88,8 +104,13 @@ export const rds: Manager<typeof sections, RdsSpec> = {
   },
   arbitrary(draw) {
     const settings = draw.settings(HEALTH_CHECK_FACTS);
-    const isCluster = draw.servers > STANDBYS.cluster && draw.onceIn(2);
-    return { rds: { ...settings, deployment: isCluster ? 'cluster' : 'instance' } };
+    const hasChoice = draw.servers > STANDBYS.cluster;
+    if (hasChoice && draw.onceIn(2)) {
+      const lag = draw.onceIn(3) && { target_standby_apply_lag: `${draw.integer(1, 9)}s` };
+      return { rds: { ...settings, deployment: 'cluster', ...lag } };
+    }
+    const named = hasChoice && draw.onceIn(2) && { read_replicas: ['pg2'] };
+    return { rds: { ...settings, deployment: 'instance', ...named } };
   },
 };
 
@@ -110,6 +131,10 @@ const INSTANCE_HEALTH_CHECK = { unreachable_threshold: 10 };
 function resolveRds(resolving: ManagerResolving, given: Given<typeof sections>): RdsSpec {
   const { deployment = 'instance', attachment = ATTACHMENT } = given;
   const { standbys, readReplicas } = resolveRoles(resolving, deployment, given.read_replicas);
+  if (deployment === 'instance' && given.target_standby_apply_lag !== undefined) {
+    const why = 'has no effect: only deployment: cluster has flow control';
+    resolving.context.findings.warning('ignored-key', ['rds', 'target_standby_apply_lag'], why);
+  }
   const idle = deployment === 'instance' ? standbys : [];
   const defaults = deployment === 'instance' ? INSTANCE_HEALTH_CHECK : {};
   return {
@@ -118,6 +143,7 @@ function resolveRds(resolving: ManagerResolving, given: Given<typeof sections>):
     attachment,
     idle,
     readReplicas,
+    targetLag: given.target_standby_apply_lag ?? 2 * MINUTE,
     ...resolveControlPlane(resolving.network, given, defaults),
   };
 }
@@ -134,7 +160,10 @@ function multiAz(site: ManagerSite, spec: RdsSpec): Deployment {
   const { network, events, leadership } = site;
   const { leader } = leadership;
   const own = new Map([...site.instances].filter(([name]) => !spec.readReplicas.includes(name)));
-  if (spec.deployment === 'cluster') return new MultiAzCluster(own, leader);
+  if (spec.deployment === 'cluster') {
+    network.sim.spawn(flowControl([...own.values()], spec.targetLag));
+    return new MultiAzCluster(own, leader);
+  }
   const standby = [...own.values()].find((each) => each !== leader)!;
   const observer = controlHosts(site, spec);
   const attachment = toDistribution(spec.attachment);

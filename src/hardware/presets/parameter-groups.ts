@@ -2,8 +2,8 @@
  * The default parameter groups of RDS for PostgreSQL and Aurora PostgreSQL, as Amazon writes them:
  * numbers count each setting's own unit. Sources: RDS User Guide ("Quotas and constraints",
  * "Working with parameters", "Working with read replicas") and Aurora User Guide ("Amazon Aurora
- * PostgreSQL parameters", version 14), June 2023; RDS's shared_buffers and autovacuum values are
- * from public copies of its default group.
+ * PostgreSQL parameters", version 14), June 2023; RDS's shared_buffers, autovacuum, worker and WAL
+ * values are from public copies of its default group.
  *
  * Left out: settings that the model does not use, and planner settings.
  */
@@ -18,6 +18,16 @@ const COMMON: ParameterGroup = {
   autovacuum_vacuum_scale_factor: 0.1,
   autovacuum_analyze_scale_factor: 0.05,
   max_replication_slots: 20,
+  max_parallel_workers: 'GREATEST({DBInstanceVCPU/2},8)',
+  max_worker_processes: 'GREATEST({DBInstanceVCPU*2},8)',
+  ssl: 'on',
+};
+
+/** RDS archives WAL for its automated backups. */
+export const RDS_ARCHIVING: ParameterGroup = {
+  archive_mode: 'on',
+  archive_command: 'rds',
+  archive_timeout: 300,
 };
 
 /** Returns the default parameter group of RDS for a major version of PostgreSQL. */
@@ -28,7 +38,10 @@ export function rdsParameterGroup(version: number): ParameterGroup {
     autovacuum_naptime: 15,
     // 2 GB is documented for version 14; the value from 16 on is an estimate.
     max_wal_size: version >= 16 ? 6144 : 2048,
+    // Postgres requires at least two segments.
+    min_wal_size: 192,
     wal_keep_size: 2048,
+    wal_segment_size: '64MB',
     max_wal_senders: version >= 16 ? 35 : 20,
   };
 }

@@ -116,6 +116,7 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<string, string>> = {
     'scanning',
   vacuum_truncate: 'whether a vacuum truncates empty pages at the end of a table',
   default_statistics_target: 'the detail of statistics; ANALYZE samples 300 rows per unit',
+  wal_segment_size: 'the size of a WAL file, a power of two that initdb fixes for the cluster',
   data_checksums:
     'whether the cluster has page checksums, which makes hint bit changes log full-page images',
   default_transaction_read_only: 'whether transactions are read-only unless they say otherwise',

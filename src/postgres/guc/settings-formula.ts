@@ -27,11 +27,12 @@ const VARIABLES: readonly (keyof FormulaVariables)[] = [
   'EndPointPort',
 ];
 
+/** RDS truncates the decimals of a factor (RDS User Guide, "Specifying DB parameters"). */
 const FUNCTIONS: ReadonlyMap<string, (values: number[]) => number> = new Map([
   ['least', (values: number[]) => Math.min(...values)],
   ['greatest', (values: number[]) => Math.max(...values)],
   ['sum', (values: number[]) => values.reduce((sum, value) => sum + value)],
-  ['log', (values: number[]) => log2(values[0]!)],
+  ['log', (values: number[]) => Math.trunc(log2(values[0]!))],
 ]);
 
 /** Rounded so that it is exact for powers of two, which the result's truncation relies on. */

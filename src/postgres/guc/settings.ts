@@ -39,8 +39,6 @@ export interface SettingFact {
 
 /** A server's settings by name. Settings that its version lacks are absent. */
 export type PostgresSettings = ModelledSettings & {
-  /** In bytes, and the same on all servers of a cluster. A scenario file cannot set it. */
-  readonly wal_segment_size: number;
   readonly [name: string]: SettingValue;
 };
 
@@ -63,9 +61,12 @@ export const REMOVED_SETTINGS: readonly string[] = [
   ...['unix_socket_directory', 'standby_mode', 'trigger_file'],
 ];
 
-/** Whether a scenario can give the setting. `data_checksums` stands for the choice of initdb. */
+/** Settings that are fixed when a cluster is created. */
+export const CHOSEN_BY_INITDB: readonly string[] = ['data_checksums', 'wal_segment_size'];
+
+/** Whether a scenario can give the setting. Those that initdb chooses count as settable. */
 export function isSettable(fact: SettingFact): boolean {
-  return !fact.internal || fact.name === 'data_checksums';
+  return !fact.internal || CHOSEN_BY_INITDB.includes(fact.name);
 }
 
 /** Defaults that changed: the value up to and including a version (release notes of 14 to 18). */

@@ -7,7 +7,7 @@
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { Lsn } from '../lsn.ts';
-import { WAL_PAGE_BYTES } from '../lsn.ts';
+import { FIRST_LSN, WAL_PAGE_BYTES } from '../lsn.ts';
 
 export function segmentOf(lsn: Lsn, segmentBytes: number): number {
   return Math.floor(lsn / segmentBytes);
@@ -73,7 +73,9 @@ export function firstForStandbys(end: Lsn, slots: Lsn, settings: PostgresSetting
     if (cap >= 0) first = Math.max(first, current - wholeSegments(cap, settings));
   }
   const keep = wholeSegments(settings.wal_keep_size, settings);
-  if (keep > 0 && current - first < keep) first = Math.max(1, current - keep);
+  // With segments above 16 MB, a run starts in segment 0.
+  const lowest = Math.min(1, segmentOf(FIRST_LSN, settings.wal_segment_size));
+  if (keep > 0 && current - first < keep) first = Math.max(lowest, current - keep);
   return first;
 }
 

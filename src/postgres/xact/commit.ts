@@ -5,7 +5,7 @@
  * 2. Wait for its flush, unless synchronous_commit is off (`../wal/writing.ts`).
  * 3. Wait for synchronous standbys (`../../replication/sync-rep.ts`).
  * 4. Leave the ProcArray, which makes the changes visible.
- * 5. Release the locks and unlink dropped files.
+ * 5. Release the locks and unlink dropped files. Pause if flow control asks for it.
  * 6. Acknowledge the commit: the backend sends the statement's reply.
  *
  * Nothing interrupts steps 1 and 2. A crash after step 2, or a shutdown during step 3, leaves a
@@ -33,6 +33,7 @@ const STANDBYS = 4;
 const CPU_AFTER_STANDBYS = 5;
 const PROC_ARRAY = 6;
 const UNLINK = 7;
+const THROTTLE = 8;
 
 /** The commit in progress of one session. The same object serves all of its transactions. */
 export class Commit {
@@ -88,6 +89,12 @@ export class Commit {
         return this.waitFor(UNLINK);
       }
     }
+    if (lastWait < THROTTLE && server.throttleDelay > 0) {
+      this.wait.now(SYNC_REP);
+      server.context.sim.hold(server.throttleDelay);
+      return this.waitFor(THROTTLE);
+    }
+    if (lastWait === THROTTLE) this.wait.now(CPU);
     this.lastWait = NOT_STARTED;
     return false;
   }

@@ -9,10 +9,18 @@ import type { Finding } from '../../scenario/problem.ts';
 
 export function startFindings(scenario: Scenario): Finding[] {
   return [...scenario.servers.values()].flatMap((server) => {
-    const why = reserved(server) ?? minimalWal(server);
+    const why = reserved(server) ?? minimalWal(server) ?? segmentSize(server, scenario);
     if (why === null) return [];
     return [{ path: ['servers', server.group ?? server.name], why, atKey: true }];
   });
+}
+
+function segmentSize({ settings, primary }: Server, { servers }: Scenario): string | null {
+  const { wal_segment_size: bytes } = settings;
+  if ((bytes & (bytes - 1)) !== 0)
+    return `${named(settings, 'wal_segment_size')} must be a power of two, such as 16MB or 64MB`;
+  if (bytes === servers.get(primary)!.settings.wal_segment_size) return null;
+  return `is a physical copy of ${primary}, so give both the same wal_segment_size`;
 }
 
 function reserved({ settings, version }: Server): string | null {

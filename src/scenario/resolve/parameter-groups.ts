@@ -1,6 +1,10 @@
 /** Applies the default parameter group of a managed service to the servers that run in it. */
 
-import { type ParameterGroup, rdsParameterGroup } from '../../hardware/presets/parameter-groups.ts';
+import {
+  type ParameterGroup,
+  RDS_ARCHIVING,
+  rdsParameterGroup,
+} from '../../hardware/presets/parameter-groups.ts';
 import { findSetting, parseSetting, type SettingValue } from '../../postgres/guc/settings.ts';
 import { isFormula, parseFormula } from '../../postgres/guc/settings-formula.ts';
 import { REQUIRED_PARAMETERS } from '../../replication/required-parameters.ts';
@@ -31,11 +35,15 @@ export function withParameterGroups(context: Context, found: Servers, hosts: Hos
   const own = new Map(
     [...found.servers].map(([name, server]) => [name, withDefaults(server, defaults.get(name))]),
   );
-  // A standby does not start with lower limits than its primary, and either may be promoted.
+  // A standby does not start with lower limits than its primary, and either may be promoted. As
+  // a physical copy, it also has the primary's segment size.
   const servers = [...own].map(([name, server]) => {
     if (!defaults.has(name) && !defaults.has(server.primary)) return [name, server] as const;
     const { settings } = own.get(server.primary) ?? server;
-    const limits = REQUIRED_PARAMETERS.map((each) => [each, settings[each]]);
+    const limits = [...REQUIRED_PARAMETERS, 'wal_segment_size'].map((each) => [
+      each,
+      settings[each],
+    ]);
     return [name, withDefaults(server, Object.fromEntries(limits))] as const;
   });
   return { ...found, servers: new Map(servers) };
@@ -44,7 +52,9 @@ export function withParameterGroups(context: Context, found: Servers, hosts: Hos
 function groupOf(context: Context, server: Server, machine: Machine): ParameterGroup | null {
   const group = context.catalog.managerIn(context.file).manager?.parameterGroup;
   if (group) return group;
-  return isOnRds(context, machine.instance) ? rdsParameterGroup(server.version) : null;
+  if (!isOnRds(context, machine.instance)) return null;
+  const canArchive = server.settings.wal_level !== 'minimal';
+  return { ...rdsParameterGroup(server.version), ...(canArchive && RDS_ARCHIVING) };
 }
 
 /** Omits a formula that gives no valid value, as on far less memory than any class has. */
