@@ -32,6 +32,7 @@ import type { DataLayout } from '../sql/compile/shards/layout.ts';
 import type { Arbitrary, RunningManager } from './managers/manager.ts';
 import type { Cause, Delay } from './outage-causes.ts';
 import type { RunningVolume } from './storage/kind.ts';
+import type { WiringRules } from './wiring/rules.ts';
 
 /**
  * A component's definition. `Sections` become keys of a scenario file, `Fields` become fields of
@@ -86,6 +87,8 @@ export interface Component<
   recoveryDelays?(scenario: Scenario): Delay[];
   /** The commands, such as `SHOW POOLS`, that `pgherd at` passes to `Built.views`. */
   readonly views?: readonly { readonly name: string; readonly doc: string }[];
+  /** The designs and additions that it offers, and how wiring treats its section. */
+  readonly wiring?: WiringRules;
   /** Adds the component to the scenarios that property-based tests generate. */
   readonly arbitrary?: Generated;
 }

@@ -68,6 +68,7 @@ export const dns: Component<
   { readonly dns: ReadonlyMap<string, DnsSpec> },
   { readonly kind: 'dns'; readonly name: string }
 > = {
+  wiring: { section: 'dns', isForReads: (name, records) => 'readers' in Object(records[name]) },
   sections,
   links: (scenario) =>
     [...scenario.dns].flatMap(([name, { readers }]) =>

@@ -20,6 +20,7 @@ import { syncNamesWithoutStandby } from './standby-names.ts';
 import { STORAGE_KINDS, STORAGE_SCHEMA } from './storage/catalog.ts';
 import { volumeWarnings } from './storage/lint.ts';
 import { unreachableRates } from './unreachable-rates.ts';
+import { expandDesign } from './wiring/expand.ts';
 
 interface WrittenSections {
   /** These sections as written. Kept for programs that read them; pgherd uses the resolved ones. */
@@ -52,6 +53,7 @@ export const catalog: Catalog = {
     const pasted = MANAGERS.flatMap((each) => each.expand?.(expansion) ?? []);
     expandSettings(expansion, pasted);
     for (const component of COMPONENTS) component.expand?.(expansion);
+    expandDesign(expansion);
   },
   managerIn,
   withUnmanaged,

@@ -108,6 +108,12 @@ export const odyssey: Component<
   { readonly odyssey: PoolerSpecs },
   { readonly kind: 'odyssey'; readonly pool: string }
 > = {
+  wiring: {
+    section: 'odyssey',
+    hasHosts: true,
+    passesOn: { writes: 'server' },
+    isPooled: () => true,
+  },
   sections,
   drawnAs: 'pooler',
   page: 'routing.md',

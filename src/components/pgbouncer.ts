@@ -36,6 +36,7 @@ import {
   sidecarFreeHosts,
 } from './poolers.ts';
 import { shorter } from './suggested-settings.ts';
+import { addPooler, pooler } from './wiring/pooler.ts';
 
 const schema = named(
   section('PgBouncer', {
@@ -70,6 +71,14 @@ export const pgbouncer: Component<
   { readonly pgbouncer: ReadonlyMap<string, Pooler> },
   { readonly kind: 'pgbouncer'; readonly pool: string }
 > = {
+  wiring: {
+    section: 'pgbouncer',
+    additions: [pooler],
+    hasHosts: true,
+    passesOn: { writes: 'server' },
+    isPooled: () => true,
+    addPooler,
+  },
   sections,
   drawnAs: 'pooler',
   page: 'routing.md',

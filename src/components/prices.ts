@@ -45,6 +45,7 @@ export const prices: Component<
   typeof sections,
   { readonly prices: ReadonlyMap<string, OwnPrice> }
 > = {
+  wiring: { section: 'prices', outlastsDesign: true },
   sections,
   page: 'topology.md',
   arbitrary: {

@@ -23,6 +23,7 @@ export const shards: Component<
   { readonly shards: ShardsSpec | null },
   { readonly kind: 'shards'; readonly name: string }
 > = {
+  wiring: { section: 'shards', isInApplication: true, defaultTarget: () => 'shards.router' },
   sections,
   links: ({ shards: spec }) => {
     if (spec === null) return [];

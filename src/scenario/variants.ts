@@ -92,7 +92,9 @@ export function expandRuns(
   for (const [name, variant] of Object.entries(variantsOf(document))) {
     const make = (changes: RunChanges) =>
       variantRun(base, scenario, name, variant, changes, options);
-    keep(withOptions(base, variant.set ?? {}, options, ['variants', name, 'set'], make));
+    const { design } = variant;
+    const set = { ...(design !== undefined && { design }), ...variant.set };
+    keep(withOptions(base, set, options, ['variants', name, 'set'], make));
   }
   const { sweep } = document.value;
   const points = sweepPoints(sweep as Record<string, unknown[]> | undefined);
@@ -121,6 +123,7 @@ export function expandRuns(
 
 interface VariantFile {
   readonly title?: string;
+  readonly design?: string;
   readonly set?: Readonly<Record<string, unknown>>;
   readonly 'faults+'?: readonly unknown[];
   readonly observe?: readonly string[];
@@ -237,7 +240,9 @@ function variantRun(
 ): MadeRun {
   const at = ['variants', name];
   const { set } = changes;
-  const result = changed(base, changes, (target) => [...at, 'set', target]);
+  const result = changed(base, changes, (target) =>
+    target in (variant.set ?? {}) ? [...at, 'set', target] : [...at, target],
+  );
   if (!result.ok) return result;
   const patches = [...result.patches];
   let { document } = result;

@@ -1,3 +1,4 @@
+import type { SocketOptions } from '../hardware/tcp.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { StatementCosts } from '../postgres/executor/statement-costs.ts';
 import type { TransactionSettings } from '../postgres/protocol/statement.ts';
@@ -154,6 +155,8 @@ export interface ClientGroup {
   readonly pool: PoolOptions | null;
   /** Absent if connections do not use TLS. */
   readonly tls?: TlsOptions;
+  /** The TCP settings that the group gives all its connections; absent if there are none. */
+  readonly socket?: Partial<SocketOptions>;
   readonly protocol: 'simple' | 'extended' | 'prepared';
   /** Session settings from `options` (`-c name=value`). */
   readonly settings: TransactionSettings | null;

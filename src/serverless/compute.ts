@@ -2,7 +2,14 @@
  * The life cycle of a Neon compute: it is suspended when idle and started on demand. Source: Neon's
  * manual, "Compute lifecycle".
  */
-import { MILLISECOND, type Nanoseconds, NEVER, type Process, Signal } from '../kernel/index.ts';
+import {
+  type Distribution,
+  MILLISECOND,
+  type Nanoseconds,
+  NEVER,
+  type Process,
+  Signal,
+} from '../kernel/index.ts';
 import type { Instance } from '../replication/instance.ts';
 
 /** `absent`: the compute's branch has not been created. */
@@ -15,6 +22,8 @@ export interface ComputeOptions {
   readonly suspendAfter: Nanoseconds;
   /** The time to provide a virtual machine, before Postgres starts. */
   readonly provisionTime: Nanoseconds;
+  /** The time from the failure of its host until it starts on another. */
+  readonly hostReplacement: Distribution;
   readonly initialState: 'absent' | 'suspended' | 'active';
 }
 
@@ -47,6 +56,7 @@ export class Compute {
       if (index === server.index) this.activeAt = at;
     });
     sim.spawn(this.run());
+    sim.spawn(this.replaceFailedHosts());
   }
 
   /** Whether the compute is stopped on purpose, or on its way to being stopped or started. */
@@ -79,6 +89,21 @@ export class Compute {
       if (this.options.suspendAfter === NEVER) return;
       yield* this.awaitIdleness();
       yield* this.suspend();
+    }
+  }
+
+  /** A host that is off while the compute should be running has failed. */
+  private *replaceFailedHosts(): Process {
+    const { host, context } = this.instance.server;
+    const { sim } = context;
+    for (;;) {
+      while (host.state !== 'off' || this.state !== 'active') yield host.changed.wait();
+      const delay = this.options.hostReplacement.draw(sim.random(`${this.options.name}/replace`));
+      const due = sim.now + delay;
+      while (host.state === 'off' && sim.now < due) yield host.changed.wait(due);
+      if (host.state !== 'off') continue;
+      this.note('is started on another host');
+      host.replace();
     }
   }
 

@@ -12,7 +12,8 @@ import type { Server } from '../scenario/model.ts';
 import { writeDuration } from '../scenario/units.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { Changes } from './simulator.ts';
-import { changesTo, copyOf, mapAt } from './size/values.ts';
+import { changesTo, copyOf } from './size/values.ts';
+import { mapAt } from '../components/wiring/values.ts';
 import { steadyChanges } from './steady-state.ts';
 import { isBudgetOrFloor, timedWindow, windowSeconds } from './window.ts';
 

@@ -50,8 +50,8 @@ export class Connections {
     this.random = random;
     this.inbox = new Mailbox(context.sim);
     const replicas = options.router?.options.replicas ?? [];
-    const { tls } = options.connection;
-    const others = replicas.map(({ connection }) => (tls ? { ...connection, tls } : connection));
+    const { tls = null, socket, loginTimeout = NEVER } = options.connection;
+    const others = replicas.map(({ connection }) => ({ ...connection, tls, socket, loginTimeout }));
     const all = [options.connection, ...others];
     this.all = all.map((each) => ({
       options: each,

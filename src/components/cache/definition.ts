@@ -3,6 +3,7 @@
 import { POLICIES } from '../../caching/settings.ts';
 import type { DaemonSpec } from '../../scenario/catalog.ts';
 import type { Component } from '../component.ts';
+import { addition } from './addition.ts';
 import { build, INFO_REPLICATION, workerHost, workersOf } from './build.ts';
 import { lint, refusals } from './lint.ts';
 import { type CacheSpec, resolveCaches, sections } from './section.ts';
@@ -12,6 +13,7 @@ export const cache: Component<
   typeof sections,
   { readonly caches: ReadonlyMap<string, CacheSpec> }
 > = {
+  wiring: { section: 'cache', additions: [addition], hasHosts: true },
   sections,
   drawnAs: 'cache',
   links: (scenario) =>

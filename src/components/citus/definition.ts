@@ -10,11 +10,13 @@ import { ShardingEvents } from '../../sharding/events.ts';
 import type { Component } from '../component.ts';
 import { generatedCitus } from './arbitrary.ts';
 import { buildCitus } from './build.ts';
+import { wiring } from './design.ts';
 import { lintHosting } from './hosting.ts';
 import { type CitusSpec, citusLayout, resolveCitus } from './resolve.ts';
 import { sections } from './section.ts';
 
 export const citus: Component<typeof sections, { readonly citus: CitusSpec | null }> = {
+  wiring,
   sections,
   links: ({ citus: spec }) =>
     spec ? [{ kind: 'shard', from: spec.coordinator, to: spec.workers }] : [],

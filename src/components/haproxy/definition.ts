@@ -60,6 +60,13 @@ export const haproxy: Component<
   { readonly haproxy: HaproxySpec | null },
   { readonly kind: 'haproxy'; readonly frontend: string }
 > = {
+  wiring: {
+    section: 'haproxy',
+    defaultTarget: () => 'haproxy.primary',
+    isForReads: (name) => name === 'replica',
+    readEndpoint: 'haproxy.replica',
+    keptKeys: ['inter', 'fall', 'rise'],
+  },
   sections,
   links({ haproxy: spec, servers }) {
     if (spec === null || spec.poolers.size > 0) return [];

@@ -6,6 +6,7 @@ import { SECOND } from '../../kernel/time.ts';
 import { type DurationSpec, mostOf, toDistribution } from '../../scenario/duration-spec.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { flag, law, name, optional, section, settingsShape } from '../../scenario/schema/values.ts';
+import { wiring } from './alloydb-design.ts';
 import {
   type AwsSpec,
   buildControlPlane,
@@ -82,6 +83,7 @@ export interface AlloyDbSpec extends AwsSpec {
 
 export const alloyDb: Manager<typeof sections, AlloyDbSpec> = {
   name: 'alloydb',
+  wiring,
   sections,
   switchesOver: true,
   // The storage definition bills the nodes.

@@ -18,6 +18,7 @@ import {
   resolveControlPlane,
   withoutCitus,
 } from './aws.ts';
+import { AURORA_CLASSES, auroraWiring } from './aws-designs.ts';
 import { OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from './helpers.ts';
 import type { Given, Manager, ManagerResolving, ManagerSite, RunningManager } from './manager.ts';
 
@@ -57,11 +58,9 @@ export interface AuroraSpec extends AwsSpec {
   readonly storageZones: readonly string[];
 }
 
-/** Memory-optimized and burstable classes (Aurora User Guide, "DB instance classes"). */
-const AURORA_CLASSES = /^(?:db\.)?(?:[rx]\d|t\dg?\.(?:medium|large)$)/;
-
 export const aurora: Manager<typeof sections, AuroraSpec> = {
   name: 'aurora',
+  wiring: auroraWiring,
   sections,
   switchesOver: true,
   // The storage definition bills the instances.

@@ -45,6 +45,7 @@ import {
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import type { Cause, Causes, Delay } from '../outage-causes.ts';
+import { wiring } from './cloudnative-pg-design.ts';
 import {
   clustersIn,
   OLD_PRIMARY_STOPS,
@@ -165,6 +166,7 @@ type Service = { readonly kind: 'service'; readonly name: string };
 
 export const cloudNativePg: Manager<typeof sections, CloudNativePgSpec, Service> = {
   name: 'cloudnative_pg',
+  wiring,
   sections,
   switchesOver: true,
   endpoints: {

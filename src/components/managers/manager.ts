@@ -37,7 +37,10 @@ export interface Manager<
   Offered extends { readonly kind: string } = never,
   Section = Given<Sections>,
 > extends ManagerRules<Section>,
-    Pick<Component<Sections, object, Offered>, 'sections' | 'endpoints' | 'daemonTitle'> {
+    Pick<
+      Component<Sections, object, Offered>,
+      'sections' | 'endpoints' | 'daemonTitle' | 'wiring'
+    > {
   /** The name of its per-server daemon, as used in fault targets such as `pg1.repmgrd`. */
   readonly agent?: string;
   /** Returns the fault target for a server's daemon, if it is not of the kind `agent`. */

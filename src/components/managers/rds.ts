@@ -29,6 +29,7 @@ import {
   resolveControlPlane,
   withoutCitus,
 } from './aws.ts';
+import { rdsWiring } from './aws-designs.ts';
 import { lintClosedServers, OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from './helpers.ts';
 import type { Given, Manager, ManagerResolving, ManagerSite, RunningManager } from './manager.ts';
 import { resolveRoles, STANDBYS } from './rds-roles.ts';
@@ -73,6 +74,7 @@ export interface RdsSpec extends AwsSpec {
 
 export const rds: Manager<typeof sections, RdsSpec> = {
   name: 'rds',
+  wiring: rdsWiring,
   sections,
   switchesOver: true,
   hosting: 'rds',

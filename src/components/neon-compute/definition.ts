@@ -3,6 +3,7 @@ import { computeFamily, type ObservedCompute } from '../../measure/metrics/servi
 import { Pooler } from '../../pooling/pooler.ts';
 import { PoolerStatistics } from '../../pooling/statistics.ts';
 import type { Target } from '../../routing/address.ts';
+import { toDistribution } from '../../scenario/duration-spec.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { WarningFinding } from '../../scenario/problem.ts';
 import { Autoscaler, BYTES_PER_UNIT } from '../../serverless/autoscaler.ts';
@@ -13,6 +14,7 @@ import type { Built, Component, Site } from '../component.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { namesOf, someOf, targetOf } from '../helpers.ts';
 import { FILE_CACHE_SHARE, type NeonSpec, type RunningNeon } from '../storage/neon.ts';
+import { wiring } from './design.ts';
 import { type ComputeSpec, POOLED, resolveComputes, sections } from './section.ts';
 
 const PROXY = 'neon-proxy';
@@ -22,6 +24,7 @@ export const neonCompute: Component<
   { readonly neon: ReadonlyMap<string, ComputeSpec> },
   { readonly kind: 'neon'; readonly name: string }
 > = {
+  wiring,
   sections,
   page: 'topology.md',
   arbitrary: {
@@ -91,7 +94,9 @@ function build(site: Site, scenario: Scenario): Built {
   for (const [key, spec] of scenario.neon) {
     const initialState = spec.branch ? 'absent' : spec.isSuspended ? 'suspended' : 'active';
     const instance = site.cluster.instances.get(spec.server)!;
-    computes.set(key, new Compute(instance, { ...spec, name: `neon.${key}`, initialState }));
+    const hostReplacement = toDistribution(spec.hostReplacement);
+    const options = { ...spec, name: `neon.${key}`, initialState, hostReplacement } as const;
+    computes.set(key, new Compute(instance, options));
   }
   const endpoints = new Map<string, Target>();
   const all = [...scenario.neon].map(([key, spec]): ObservedCompute => {

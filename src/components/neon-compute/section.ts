@@ -4,6 +4,7 @@ import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { PoolerSettings } from '../../pooling/settings.ts';
 import { FIRST_LSN, formatLsn } from '../../postgres/lsn.ts';
 import type { Resolving } from '../../scenario/catalog.ts';
+import type { DurationSpec } from '../../scenario/duration-spec.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
@@ -11,6 +12,7 @@ import {
   amount,
   duration,
   flag,
+  law,
   name,
   named,
   optional,
@@ -47,6 +49,11 @@ const compute = section('a Neon compute', {
     'the time to provide a virtual machine at a wake-up, before Postgres starts; default ' +
       "400ms, chosen to match the vendor's figure for a cold start",
   ),
+  host_replacement: optional(
+    law,
+    'the time until a compute whose host has failed starts on another; default {min: 1min, ' +
+      'max: 2min}',
+  ),
   suspended: optional(flag, 'begin the run suspended, as a branch always does; default off'),
   compute_units: optional(
     section('a range of compute units', {
@@ -73,6 +80,7 @@ export interface ComputeSpec {
   readonly server: string;
   readonly suspendAfter: Nanoseconds;
   readonly provisionTime: Nanoseconds;
+  readonly hostReplacement: DurationSpec;
   readonly isSuspended: boolean;
   /** Null if the compute has the fixed size of its hardware. */
   readonly units: UnitRange | null;
@@ -82,7 +90,10 @@ export interface ComputeSpec {
 
 type Given = z.output<typeof compute>;
 
-const MOST_UNITS = 56;
+/** Neon's manual, "High availability": recovery from the failure of a node. */
+const NODE_FAILURE = { kind: 'uniform', min: 60 * SECOND, max: 120 * SECOND } as const;
+
+export const MOST_UNITS = 56;
 
 export function resolveComputes(resolving: Resolving): ReadonlyMap<string, ComputeSpec> {
   const { context, servers } = resolving;
@@ -108,6 +119,7 @@ export function resolveComputes(resolving: Resolving): ReadonlyMap<string, Compu
       server: name,
       suspendAfter: zeroIsUnlimited(given.suspend_after ?? 300 * SECOND),
       provisionTime: given.provision_time ?? 400 * MILLISECOND,
+      hostReplacement: given.host_replacement ?? NODE_FAILURE,
       isSuspended: given.suspended ?? false,
       units: unitsOf(resolving, [...path, 'compute_units'], given, server),
       branch: branchOf(resolving, name, given),

@@ -22,6 +22,11 @@ export const proxysql: Component<
   { readonly proxysql: ReadonlyMap<string, ProxysqlSpec> },
   { readonly kind: 'proxysql'; readonly name: string }
 > = {
+  wiring: {
+    section: 'proxysql',
+    passesOn: { writes: 'writes', reads: 'reads' },
+    isPooled: () => true,
+  },
   sections,
   links: (scenario) =>
     [...scenario.proxysql].map(([name, { hostgroups }]) => ({

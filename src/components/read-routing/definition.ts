@@ -22,6 +22,7 @@ import {
 import type { Component, Driver, Site } from '../component.ts';
 import { checkPlacement, namesOf, resolveEach } from '../helpers.ts';
 import { generatedRoute } from './arbitrary.ts';
+import { replica } from './wiring/replica.ts';
 
 const readYourWrites = z.union([
   word('none', 'lsn'),
@@ -82,6 +83,12 @@ export const readRouting: Component<
   { readonly routing: ReadonlyMap<string, Route> },
   { readonly kind: 'routing'; readonly route: string }
 > = {
+  wiring: {
+    section: 'routing',
+    additions: [replica],
+    isInApplication: true,
+    passesOn: { writes: 'writes', reads: 'reads' },
+  },
   sections,
   links: ({ routing }) =>
     [...routing].map(([name, { reads }]) => ({

@@ -48,6 +48,7 @@ export function buildClients(
         settings,
         database,
         tls: spec.tls ?? null,
+        socket: { ...connection.socket, ...spec.socket },
       },
       router,
       cache: cacheClient ? (session) => cacheClient(host, session) : null,

@@ -162,8 +162,13 @@ function knownByName(groups: readonly ClientGroup[]): Cause {
 
 /** Explains when a half-open connection times out, using the group with the longest timeout. */
 function silenceCause(scenario: Scenario, groups: readonly ClientGroup[]): Cause {
-  const waits = groups.flatMap(({ name, connect }) => {
+  const waits = groups.flatMap(({ name, connect, socket }) => {
     const path = `workload.clients.${name}.connect`;
+    if (socket?.userTimeout) {
+      const owner = connect.kind === 'hosts' ? path : `workload.clients.${name}`;
+      const set = `${owner}.tcp_user_timeout=${writeDuration(PROMPT)}`;
+      return [{ limit: socket.userTimeout, set }];
+    }
     if (connect.kind === 'hosts') {
       return [
         {

@@ -49,6 +49,20 @@ export class Expansion {
     this.options = options;
   }
 
+  /** The file's own values, before any change. */
+  get written(): Values {
+    return this.document.source.value as Values;
+  }
+
+  /** The paths that a variant, a sweep point or `--set` has changed. */
+  get changedPaths(): Path[] {
+    return this.document.changes.map(({ path }) => path);
+  }
+
+  isChanged(path: Path): boolean {
+    return this.changedPaths.some((each) => startsWith(path, each));
+  }
+
   /** Locates a finding about the expanded values. */
   readonly locate: Locate = (finding) => this.locateBefore(this.origins.length, finding);
 

@@ -71,6 +71,7 @@ const change = z.record(z.string(), z.unknown());
 const variant = section('a variant', {
   title: optional(z.string(), 'a one-line description of the variant'),
   lesson: optional(z.string(), 'what the variant shows'),
+  design: optional(text, 'another design, such as aurora, or an addition such as +pooler'),
   set: optional(
     change,
     'values to change, by dotted path, such as `postgresql.fsync: off`; null removes a key',
@@ -136,6 +137,11 @@ const topology = ({ sections, storage }: CatalogSchemas) => ({
     postgresql,
     "PostgreSQL's version and settings for all servers: a map, {file: PATH}, or the text " +
       'of a postgresql.conf or of SHOW ALL',
+  ),
+  design: optional(
+    text,
+    'a named topology such as aurora or patroni+pooler, which replaces `servers` and their ' +
+      'wiring; a name that starts with + adds to the topology. `pgherd designs` lists them',
   ),
   servers: serversWith(storage).describe('the Postgres servers, by name'),
   start: optional(start, 'the state of all servers when the run starts'),

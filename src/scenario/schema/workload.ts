@@ -240,6 +240,26 @@ const tls = {
   ),
 };
 
+const tcp = {
+  tcp_user_timeout: optional(
+    libpqTime(1e6),
+    'how long sent data may stay unacknowledged; a bare number is in ms; default the TCP ' +
+      'timeout',
+  ),
+  keepalives_idle: optional(
+    libpqTime(1e9),
+    'the idle time before the first keepalive; a bare number is in s; default as in Linux',
+  ),
+  keepalives_interval: optional(
+    libpqTime(1e9),
+    'the time between unanswered keepalives; a bare number is in s; default as in Linux',
+  ),
+  keepalives_count: optional(
+    count(0),
+    'the unanswered keepalives after which the connection is closed; default as in Linux',
+  ),
+};
+
 const libpq = section('a libpq connection', {
   hosts: oneOrMore(text).describe(
     'the servers, addresses or socket directories to try, as in a libpq connection string; ' +
@@ -259,24 +279,8 @@ const libpq = section('a libpq connection', {
     'the timeout for connecting to each host; a bare number is in s; default the TCP timeout. ' +
       'At least 1s, or 2s if all servers are older than 17: libpq has the newest server’s version',
   ),
-  tcp_user_timeout: optional(
-    libpqTime(1e6),
-    'how long sent data may stay unacknowledged; a bare number is in ms; default the TCP ' +
-      'timeout',
-  ),
   keepalives: optional(keepalives, 'whether TCP keepalives are sent; default on'),
-  keepalives_idle: optional(
-    libpqTime(1e9),
-    'the idle time before the first keepalive; a bare number is in s; default as in Linux',
-  ),
-  keepalives_interval: optional(
-    libpqTime(1e9),
-    'the time between unanswered keepalives; a bare number is in s; default as in Linux',
-  ),
-  keepalives_count: optional(
-    count(0),
-    'the unanswered keepalives after which the connection is closed; default as in Linux',
-  ),
+  ...tcp,
   ...tls,
 });
 
@@ -405,6 +409,7 @@ export const clients = section('a client group', {
       'session',
   ),
   pool: optional(pool, "the application's connection pool: HikariCP or SQLAlchemy's QueuePool"),
+  ...tcp,
   ...tls,
   protocol: optional(
     word('simple', 'extended', 'prepared'),

@@ -8,7 +8,8 @@ import { writeDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { rateText } from '../load.ts';
 import type { Changes, Simulator } from '../simulator.ts';
-import { copyOf, mapAt } from '../size/values.ts';
+import { copyOf } from '../size/values.ts';
+import { mapAt } from '../../components/wiring/values.ts';
 import { type Loaded, loadedOf, primaryOf, type Samples, samplesOf } from './samples.ts';
 
 /** A trial could not be derived from the scenario. */

@@ -12,7 +12,8 @@ import { deriveChoice, type Plan } from './plan.ts';
 import type { Choice, Confirmation, Objection, Status } from './result.ts';
 import { hasDisk } from './space.ts';
 import { objectionTo } from './topology.ts';
-import { changesTo, copyOf, entriesAt, remove, type Values } from './values.ts';
+import { changesTo, copyOf } from './values.ts';
+import { entriesAt, remove, type Values } from '../../components/wiring/values.ts';
 
 /** A run with its result. */
 export type Trial = Sample;

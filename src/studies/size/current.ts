@@ -7,7 +7,7 @@ import type { Run } from '../../scenario/variants.ts';
 import type { Trial } from './candidate.ts';
 import { dailyGrowth, growingTables, type TableGrowth, tablesOf } from './growth.ts';
 import type { Choice, CommitLevel, StorageKind } from './result.ts';
-import { entriesAt } from './values.ts';
+import { entriesAt } from '../../components/wiring/values.ts';
 
 export interface Current {
   readonly run: Run;

@@ -10,7 +10,8 @@ import type { Current } from './current.ts';
 import { isAboutFailure } from './requirements.ts';
 import type { Choice, DiskChoice, StorageKind } from './result.ts';
 import { hasDisk, waitsForStandby } from './space.ts';
-import { copyOf, entriesAt, remove, type Values } from './values.ts';
+import { copyOf } from './values.ts';
+import { entriesAt, remove, type Values } from '../../components/wiring/values.ts';
 
 const SERVICES: Readonly<Record<StorageKind, string>> = {
   local: 'self-managed PostgreSQL',

@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND } from '../../kernel/time.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Current } from './current.ts';
-import { entriesAt, freeName, mapAt, type Values } from './values.ts';
+import { entriesAt, freeName, mapAt, type Values } from '../../components/wiring/values.ts';
 
 const CUT_OFF_AT = 3 * SECOND;
 const POWER_OFF_AT = 4 * SECOND;

@@ -3,7 +3,7 @@ import { significant } from '../../kernel/format.ts';
 import type { TableStatistics, Workload } from '../../scenario/workload-model.ts';
 import type { Catalog } from '../../sql/compile/tables/catalog.ts';
 import type { Current } from './current.ts';
-import { mapAt, type Values } from './values.ts';
+import { mapAt, type Values } from '../../components/wiring/values.ts';
 
 type CatalogTable = Catalog['tables'][number];
 

@@ -6,7 +6,7 @@ import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Current } from './current.ts';
 import type { Choice, DiskChoice } from './result.ts';
-import { entriesAt, freeName, mapAt, remove, type Values } from './values.ts';
+import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 
 /** The lowest `speed` that a scenario may have. */
 const SLOWEST = 0.01;

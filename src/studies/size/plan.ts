@@ -25,7 +25,8 @@ import {
 } from './requirements.ts';
 import type { Choice, Requirement } from './result.ts';
 import { applyTopology } from './topology.ts';
-import { changesTo, copyOf, entriesAt, mapAt, remove, type Values } from './values.ts';
+import { changesTo, copyOf } from './values.ts';
+import { entriesAt, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 
 /** A screening run has fewer transactions if these would cost more CPU seconds than this. */
 const SCREENING_TRANSACTIONS = 5000;

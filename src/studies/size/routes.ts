@@ -1,6 +1,6 @@
 /** Reconnects a scenario's clients after its servers, HA manager or pooling have changed. */
 import type { Current } from './current.ts';
-import { entriesAt, freeName, mapAt, remove, type Values } from './values.ts';
+import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 
 const clientsOf = (values: Values) => entriesAt(values, 'workload', 'clients').map(([, c]) => c);
 

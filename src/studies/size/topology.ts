@@ -5,7 +5,7 @@ import { removeSettings } from './hardware.ts';
 import type { Choice } from './result.ts';
 import { addPooler, followPrimary, replaceReaders, routeReads } from './routes.ts';
 import { waitsForStandby } from './space.ts';
-import { entriesAt, freeName, mapAt, remove, type Values } from './values.ts';
+import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 
 export interface TopologyOptions {
   /** Whether standbys should get the read-only transactions. */

@@ -13,6 +13,7 @@ import type { Manager } from '../manager.ts';
 import { primaryServices, serviceNames } from '../services.ts';
 import { buildPatroni } from './build.ts';
 import { causesOf, refineCauses } from './causes.ts';
+import { wiring } from './designs.ts';
 import { type Patroni, resolvePatroni } from './resolve.ts';
 import { liftPatroni, sections } from './section.ts';
 import { patroniOverrides, withPatroniUpstreams } from './servers.ts';
@@ -21,6 +22,7 @@ type Service = { readonly kind: 'patroni-service'; readonly name: string };
 
 export const patroni: Manager<typeof sections, Patroni, Service> = {
   name: 'patroni',
+  wiring,
   sections,
   agent: 'patroni',
   agentTarget: (server) => ({ kind: 'patroni', server }),

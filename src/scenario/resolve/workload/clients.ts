@@ -68,6 +68,7 @@ function clientGroup(resolver: Resolver, name: string, given: ClientsFile): Clie
     connection: given.connection ?? 'session',
     pool: poolOf(resolver.context, path, given, load.count),
     ...tlsOf(resolver, path, given),
+    ...socketOf(given),
     protocol: given.protocol ?? 'simple',
     settings: sessionSettings(resolver.context, [...path, 'options'], given.options),
     database: given.database ?? null,
@@ -80,6 +81,24 @@ function clientGroup(resolver: Resolver, name: string, given: ClientsFile): Clie
     reconnect: reconnectOf(given),
     retry: retryOf(given),
   };
+}
+
+/** Resolves the group's own TCP settings, which those under `connect` override. */
+function socketOf(given: ClientsFile): Pick<ClientGroup, 'socket'> {
+  const own = { ...given, ...(typeof given.connect === 'object' && given.connect) };
+  const isProbed = !('keepalives' in own) || own.keepalives !== false;
+  const socket = {
+    ...(given.tcp_user_timeout && { userTimeout: own.tcp_user_timeout! }),
+    ...(given.keepalives_idle &&
+      isProbed && { keepaliveIdle: own.keepalives_idle || given.keepalives_idle }),
+    ...(given.keepalives_interval && {
+      keepaliveInterval: own.keepalives_interval || given.keepalives_interval,
+    }),
+    ...(given.keepalives_count && {
+      keepaliveCount: own.keepalives_count || given.keepalives_count,
+    }),
+  };
+  return Object.keys(socket).length > 0 ? { socket } : {};
 }
 
 /** Resolves the TLS settings, of which those under `connect` override the group's. */

@@ -1,0 +1,27 @@
+/** A CloudNativePG cluster as a design. */
+import { SELF_MANAGED } from '../wiring/hosting.ts';
+import type { Design, WiringRules } from '../wiring/rules.ts';
+
+const READS = 'cloudnative_pg.ro';
+
+const design: Design = {
+  name: 'cloudnative-pg',
+  summary: 'three instances in three zones under CloudNativePG, with asynchronous replication',
+  hosting: SELF_MANAGED,
+  comments: { cloudnative_pg: 'The operator promotes a standby, and moves the Service `rw`.' },
+  wire(wiring) {
+    wiring.addStandby();
+    wiring.addStandby();
+    // The operator must outlive the zone of the first primary.
+    wiring.values['cloudnative_pg'] = { zone: wiring.zones(3)[2] };
+    return { writes: 'cloudnative_pg.rw', reads: () => READS };
+  },
+};
+
+export const wiring: WiringRules = {
+  section: 'cloudnative_pg',
+  designs: [design],
+  keptKeys: ['version', 'failoverDelay', 'nodeMonitorGracePeriod'],
+  readEndpoint: READS,
+  isForReads: (name) => /(^|-)ro$/.test(name),
+};

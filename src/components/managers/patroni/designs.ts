@@ -1,0 +1,98 @@
+/** The designs that run under Patroni. */
+
+import { distributionOf } from '../../../hardware/presets/laws.ts';
+import { cloudOf } from '../../../hardware/presets/region-prices.ts';
+import { regionNames, regionRoundTrip } from '../../../hardware/presets/regions.ts';
+import { MILLISECOND } from '../../../kernel/time.ts';
+import { SELF_MANAGED } from '../../wiring/hosting.ts';
+import { addPrimaryRecord, addReaderRecord } from '../../wiring/records.ts';
+import { CannotWire, type Design, type Endpoints, type WiringRules } from '../../wiring/rules.ts';
+import { mapAt, type Values } from '../../wiring/values.ts';
+import type { Wiring } from '../../wiring/wiring.ts';
+
+/** Regions that are nearer than this round trip may share a disaster. */
+const LEAST_DISTANCE = 5 * MILLISECOND;
+
+export const PATRONI_COMMENTS = {
+  patroni: 'Promotes a standby once the leader key has not been renewed for `ttl`.',
+  etcd: 'Holds the leader key. A majority of its members must be up.',
+  fencing: 'Resets a primary whose Patroni has stopped, which prevents a split brain.',
+  haproxy: 'Finds the primary by asking each Patroni, and closes sessions to a former one.',
+};
+
+/** Puts all servers under Patroni with a watchdog, and one etcd member in each of `zones`. */
+export function addPatroni(wiring: Wiring, zones: readonly string[], settings: Values = {}): void {
+  const timers = { ttl: 30, loop_wait: 10, retry_timeout: 10 };
+  Object.assign(wiring.values, {
+    patroni: { ...timers, use_pg_rewind: true, ...settings },
+    etcd: { members: zones },
+    fencing: 'watchdog',
+  });
+  // pg_rewind needs it.
+  mapAt(wiring.values, 'postgresql')['wal_log_hints'] ??= 'on';
+}
+
+function threeZones(wiring: Wiring, settings: Values): Endpoints {
+  wiring.addStandby();
+  wiring.addStandby();
+  addPatroni(wiring, wiring.zones(3).slice(0, 3), settings);
+  const checks = { inter: '3s', fall: 3, rise: 2, 'on-marked-down': 'shutdown-sessions' };
+  wiring.values['haproxy'] = { zone: wiring.zone, ...checks };
+  return { writes: 'haproxy.primary', reads: () => 'haproxy.replica' };
+}
+
+const asynchronous: Design = {
+  name: 'patroni',
+  summary: 'three servers in three zones under Patroni, with asynchronous replication',
+  hosting: SELF_MANAGED,
+  comments: PATRONI_COMMENTS,
+  wire: (wiring) => threeZones(wiring, {}),
+};
+
+const synchronous: Design = {
+  ...asynchronous,
+  name: 'patroni-sync',
+  summary: 'three servers in three zones under Patroni, with one synchronous standby',
+  wire: (wiring) => threeZones(wiring, { synchronous_mode: 'on' }),
+};
+
+const twoRegions: Design = {
+  name: 'two-regions',
+  summary: 'two servers under Patroni in one region, and an asynchronous standby in another',
+  hosting: SELF_MANAGED,
+  comments: {
+    ...PATRONI_COMMENTS,
+    etcd: 'Holds the leader key. A member in a third region lets it survive the loss of any one.',
+    dns: 'Follows the primary, in either region.',
+  },
+  wire(wiring) {
+    const [remote, third] = nearestRegions(wiring.region).map((each) => wiring.zones(1, each)[0]!);
+    const local = [wiring.primary, wiring.addStandby()];
+    wiring.addStandby(undefined, remote);
+    for (const name of local) mapAt(wiring.servers, name, 'tags')['failover_priority'] = 2;
+    addPatroni(wiring, [wiring.zone, remote!, third!]);
+    return { ...addPrimaryRecord(wiring), reads: () => addReaderRecord(wiring, local) };
+  },
+};
+
+/** Returns the two nearest regions of the same cloud. */
+function nearestRegions(region: string): string[] {
+  const others = regionNames.flatMap((name) => {
+    const trip = cloudOf(name) === cloudOf(region) ? regionRoundTrip(region, name) : null;
+    const time = trip ? distributionOf(trip).mean : 0;
+    return time >= LEAST_DISTANCE ? [{ name, time }] : [];
+  });
+  if (others.length < 2)
+    throw new CannotWire(`needs a cloud region such as us-east-1, but the primary is in ${region}`);
+  others.sort((a, b) => a.time - b.time);
+  return others.slice(0, 2).map(({ name }) => name);
+}
+
+export const wiring: WiringRules = {
+  section: 'patroni',
+  designs: [asynchronous, synchronous, twoRegions],
+  keptKeys: ['version', 'ttl', 'loop_wait', 'retry_timeout', 'maximum_lag_on_failover'],
+  prepareReplica({ servers }, name) {
+    mapAt(servers, name)['tags'] = { nofailover: true, nosync: true };
+  },
+};

@@ -1,0 +1,33 @@
+/** Neon as a design. */
+import { GIB } from '../../hardware/sizes.ts';
+import type { Design, WiringRules } from '../wiring/rules.ts';
+import { mapAt } from '../wiring/values.ts';
+import { MOST_UNITS, POOLED } from './section.ts';
+
+const design: Design = {
+  name: 'neon',
+  summary: 'one Neon compute of a fixed size, on storage in three zones',
+  hosting: {
+    name: 'Neon',
+    series: () => ['m7g.*'],
+    sells: ({ vcpus, memoryBytes }) => memoryBytes === 4 * GIB * vcpus && vcpus <= MOST_UNITS,
+    sellsShapes: true,
+  },
+  comments: { neon: "Neon's proxy. A failed compute is started again on another host." },
+  wire(wiring) {
+    const { primary } = wiring;
+    const safekeepers = wiring.zones(3).slice(0, 3);
+    const storage = { kind: 'neon', safekeepers, pageservers: safekeepers.slice(0, 2) };
+    mapAt(wiring.servers, primary)['storage'] = storage;
+    wiring.values['neon'] = { [primary]: { suspend_after: '0s' } };
+    return { writes: `neon.${primary}` };
+  },
+};
+
+export const wiring: WiringRules = {
+  section: 'neon',
+  designs: [design],
+  recoversPrimary: true,
+  isPooled: (name) => name.endsWith(POOLED),
+  pooledEndpoint: (name) => `neon.${name}${POOLED}`,
+};

@@ -1,0 +1,69 @@
+/** The designs and additions that the components declare, and the names that combine them. */
+import { nearest } from '../../scenario/suggest.ts';
+import { COMPONENTS } from '../catalog.ts';
+import { MANAGERS } from '../managers/catalog.ts';
+import type { Addition, Design, WiringRules } from './rules.ts';
+import { single } from './single.ts';
+
+export const RULES: readonly WiringRules[] = [
+  ...MANAGERS.map(({ name, wiring }): WiringRules => {
+    return { section: name, recoversPrimary: true, ...wiring };
+  }),
+  ...COMPONENTS.flatMap(({ wiring }) => wiring ?? []),
+];
+
+export const DESIGNS: readonly Design[] = [single, ...RULES.flatMap((each) => each.designs ?? [])];
+
+/** Servers come before the poolers that stand in front of them. */
+export const ADDITIONS: readonly Addition[] = RULES.flatMap((each) => each.additions ?? []).sort(
+  (a, b) => Number(b.addsServers ?? 0) - Number(a.addsServers ?? 0),
+);
+
+const MOST_ADDITIONS = 12;
+
+/** The parts of a name such as `aurora+pooler`. Without a design, it only adds. */
+export interface DesignName {
+  readonly design: Design | null;
+  /** In the order in which they are applied, which does not depend on the name. */
+  readonly additions: readonly Addition[];
+}
+
+export type ParsedDesign = ({ ok: true } & DesignName) | { ok: false; why: string };
+
+export function parseDesign(text: string): ParsedDesign {
+  const [first, ...rest] = text.split('+').map((part) => part.trim());
+  const design = DESIGNS.find(({ name }) => name === first) ?? null;
+  if (design === null && (first !== '' || rest.length === 0))
+    return unknown(first!, 'a design', DESIGNS, 'aurora or patroni+pooler');
+  const stray = rest.find((part) => !ADDITIONS.some(({ name }) => name === part));
+  if (stray !== undefined) return unknown(stray, 'an addition', ADDITIONS, 'aurora+replica');
+  const additions = ADDITIONS.flatMap((each) =>
+    rest.filter((n) => n === each.name).map(() => each),
+  );
+  const twice = additions.find((each, i) => !each.addsServers && additions.indexOf(each) !== i);
+  if (twice) return { ok: false, why: `+${twice.name} can be added only once` };
+  if (additions.length > MOST_ADDITIONS)
+    return { ok: false, why: `a design has at most ${MOST_ADDITIONS} additions` };
+  return { ok: true, design, additions };
+}
+
+function unknown(
+  given: string,
+  what: string,
+  known: readonly { name: string }[],
+  example: string,
+): ParsedDesign {
+  const names = known.map(({ name }) => name);
+  const meant = nearest(given, names);
+  const hint = meant ? `did you mean ${meant}?` : `for example ${example}.`;
+  return { ok: false, why: `"${given}" is not ${what}; ${hint} All: ${names.join(', ')}` };
+}
+
+/** Describes a design with its additions in one sentence fragment. */
+export function summaryOf({ design, additions }: DesignName): string {
+  const added = [...new Set(additions)].map((each) => {
+    const count = additions.filter((other) => other === each).length;
+    return count > 1 ? `${each.summary} (${count} times)` : each.summary;
+  });
+  return [...(design ? [design.summary] : []), ...added].join(', plus ');
+}

@@ -1,0 +1,131 @@
+/** Lists the hardware that a design can have, and gives its servers one of those machines. */
+import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
+import { type Cloud, cloudOf } from '../../hardware/presets/region-prices.ts';
+import { GIB, MIB } from '../../hardware/sizes.ts';
+import { formatBytes } from '../../kernel/format.ts';
+import { instancesMatching } from '../../scenario/schema/size.ts';
+import { parseSize, writeSize } from '../../scenario/units.ts';
+import type { Hosting } from './rules.ts';
+import { entriesAt, freeName, mapAt, remove, type Values } from './values.ts';
+import type { Wiring } from './wiring.ts';
+
+/** One current general-purpose and one memory-optimized series, and on AWS the cheap ones. */
+const COMMON: Readonly<Record<Cloud, readonly string[]>> = {
+  aws: ['t4g.small', 't4g.medium', 't4g.large', 'c7g.*', 'm7g.*', 'r7g.*'],
+  gcp: ['n2d-standard-*', 'n2d-highmem-*'],
+  azure: [2, 4, 8, 16, 32, 64].flatMap((vcpus) => [`D${vcpus}ds_v5`, `E${vcpus}ds_v5`]),
+};
+
+export const SELF_MANAGED: Hosting = {
+  name: 'self-managed PostgreSQL',
+  series: (cloud) => COMMON[cloud],
+  sells: ({ provider }) => provider !== 'rds',
+  hasVolume: true,
+  isSelfManaged: true,
+};
+
+/** The shape of a design's servers if the scenario gives none, and of hardware without figures. */
+const STARTING_SHAPE = { vcpus: 2, memoryBytes: 16 * GIB };
+const DEFAULT_SHAPE = { vcpus: 4, memoryBytes: 16 * GIB };
+
+type Shape = typeof STARTING_SHAPE;
+
+/** Returns the common instance types of a hosting in a region, the cheapest first. */
+export function instancesOnSale(hosting: Hosting, region: string): Instance[] {
+  const names = hosting.series(cloudOf(region) ?? 'aws').flatMap(instancesMatching);
+  const all = names.map((name) => findInstance(name)!).filter((each) => hosting.sells(each));
+  return all.sort((a, b) => a.hourlyPrice - b.hourlyPrice);
+}
+
+/** Returns the cheapest type with at least this shape that is not burstable, or else the largest. */
+export function instanceFor(hosting: Hosting, region: string, shape: Shape): Instance {
+  const all = instancesOnSale(hosting, region).filter(({ cpuCredits }) => !cpuCredits);
+  const fits = (each: Instance) =>
+    each.vcpus >= shape.vcpus && each.memoryBytes >= shape.memoryBytes;
+  return all.find(fits) ?? all.at(-1)!;
+}
+
+/** Returns the keys of a `hardware` entry that buy an instance type. */
+export function machineOf(hosting: Hosting, { name, vcpus, memoryBytes }: Instance): Values {
+  return hosting.sellsShapes
+    ? { cores: vcpus, memory: writeSize(memoryBytes, MIB) }
+    : { instance: name };
+}
+
+/** Adds the hardware of a small host for a pooler or a cache, and returns its name. */
+export function addSmallHost(wiring: Wiring, name: string, memoryBytes: number): string {
+  const instance = instanceFor(SELF_MANAGED, wiring.region, { vcpus: 1, memoryBytes });
+  const disk = { kind: instance.defaultDisk, size: '20GB' };
+  return wiring.addHardware(name, { instance: instance.name, disk });
+}
+
+/** Gives the primary the nearest machine that a hosting sells, and shared buffers to match. */
+export function moveTo(wiring: Wiring, hosting: Hosting): void {
+  const { values, region } = wiring;
+  const primary = mapAt(wiring.servers, wiring.primary);
+  const [only, second] = Object.keys(mapAt(values, 'hardware'));
+  const inherited = second === undefined ? only : undefined;
+  const unused = freeName('db', Object.keys(mapAt(values, 'hardware')));
+  const name = String(primary['hardware'] ?? inherited ?? unused);
+  primary['hardware'] = name;
+  const own = mapAt(values, 'hardware', name);
+  const instance = findInstance(String(own['instance']));
+  if ('instance' in own && instance === null) return;
+  const hasMachine = instance !== null || 'cores' in own || 'memory' in own;
+  const shape = hasMachine ? shapeOf(own, instance) : STARTING_SHAPE;
+  const isKept = hosting.isSelfManaged && hasMachine && (!instance || hosting.sells(instance));
+  const chosen = isKept ? null : nearest(hosting, region, instance, shape);
+  if (chosen !== null) {
+    remove(own, 'instance', 'cores', 'memory', 'speed', 'threads_per_core', 'network', 'price');
+    Object.assign(own, machineOf(hosting, chosen));
+    if (hasMachine && (chosen.vcpus !== shape.vcpus || chosen.memoryBytes !== shape.memoryBytes)) {
+      const bought = `${chosen.vcpus} vCPUs and ${formatBytes(chosen.memoryBytes)}`;
+      wiring.notes.push(
+        `${hosting.name} has no machine like hardware.${name}, so it has ${bought}`,
+      );
+    }
+    if (instance?.provider !== chosen.provider) moveVolume(own, chosen);
+  }
+  if (!hosting.hasVolume) remove(own, 'disk');
+  const isResized = chosen !== null && hasMachine && chosen.memoryBytes !== shape.memoryBytes;
+  if (hosting.sizesBuffers ? chosen?.provider !== instance?.provider || isResized : isResized)
+    removeSettings(values, 'shared_buffers');
+  if (hosting.sizesBuffers) return;
+  mapAt(values, 'postgresql')['shared_buffers'] ??= writeSize(
+    (chosen ?? shape).memoryBytes / 4,
+    MIB,
+  );
+}
+
+/** Prefers the same type, under the name that the hosting has for it. */
+function nearest(hosting: Hosting, region: string, own: Instance | null, shape: Shape): Instance {
+  const bare = own?.name.replace(/^db\./, '');
+  const twins = own && !hosting.sellsShapes ? [bare!, `db.${bare}`].map(findInstance) : [];
+  return twins.find((each) => each && hosting.sells(each)) ?? instanceFor(hosting, region, shape);
+}
+
+function shapeOf({ cores, memory }: Values, instance: Instance | null): Shape {
+  const base = instance ?? DEFAULT_SHAPE;
+  const bytes = typeof memory === 'string' ? parseSize(memory) : null;
+  return {
+    vcpus: typeof cores === 'number' ? cores : base.vcpus,
+    memoryBytes: bytes?.ok ? bytes.value : base.memoryBytes,
+  };
+}
+
+/** Keeps only the size of a disk that the new provider does not sell. */
+function moveVolume(machine: Values, { provider, defaultDisk }: Instance): void {
+  const { disk } = machine;
+  const given: Values = typeof disk === 'object' && disk !== null ? { ...disk } : { kind: disk };
+  const isAws = provider === 'aws' || provider === 'rds';
+  if (disk === undefined || (isAws && /^(gp|io)\d$/.test(String(given['kind'])))) return;
+  machine['disk'] = { kind: defaultDisk, ...('size' in given && { size: given['size'] }) };
+  const { profile } = machine;
+  if (typeof profile === 'object' && profile !== null) remove(profile as Values, 'disk');
+}
+
+/** Removes PostgreSQL settings from the top level and from every server. */
+export function removeSettings(values: Values, ...keys: string[]): void {
+  for (const owner of [values, ...entriesAt(values, 'servers').map(([, server]) => server)])
+    remove((owner['postgresql'] ?? {}) as Values, ...keys);
+}

@@ -1,0 +1,83 @@
+/** Puts PgBouncer in transaction mode between the application and each of its targets. */
+import { findInstance } from '../../hardware/presets/instances.ts';
+import { GIB } from '../../hardware/sizes.ts';
+import { parseCount } from '../../scenario/units.ts';
+import { addSmallHost } from './hosting.ts';
+import { type Addition, CannotWire } from './rules.ts';
+import { entriesAt, mapAt } from './values.ts';
+import type { Wiring } from './wiring.ts';
+
+const HARDWARE = 'pooler';
+const DEFAULT_CORES = 4;
+
+/** PgBouncer's own defaults would keep it waiting on a dead primary for minutes. */
+const FAILOVER_SETTINGS = {
+  server_connect_timeout: 2,
+  server_login_retry: 1,
+  dns_max_ttl: 5,
+  tcp_user_timeout: 5000,
+  tcp_keepidle: 2,
+  tcp_keepintvl: 1,
+};
+
+export const pooler: Addition = {
+  name: 'pooler',
+  summary: 'PgBouncer in transaction mode',
+  comments: { pgbouncer: 'Shares a few server connections, and gives up on a dead host quickly.' },
+  add(wiring) {
+    const direct = wiring.outgoing().filter((each) => !wiring.isPooled(each));
+    if (direct.length === 0)
+      throw new CannotWire('+pooler finds no client that connects directly to one cluster');
+    const pooled = new Map<string, string>();
+    const pool = (target: string) => {
+      if (!pooled.has(target)) pooled.set(target, wiring.pool(target));
+      return pooled.get(target)!;
+    };
+    for (const connection of direct) {
+      const { owner, key } = connection;
+      const targets = wiring.targetsAt(connection);
+      if (key === 'reads' && !(key in owner)) continue;
+      if (Array.isArray(owner[key])) owner[key] = targets.map(pool);
+      else if (targets.length === 1 && targets[0] !== 'all')
+        wiring.connect(connection, pool(targets[0]!));
+      else throw new CannotWire('+pooler needs clients that connect to one server or endpoint');
+    }
+  },
+};
+
+/** Returns the pool size that is usually enough to keep a server's CPUs and disk busy. */
+export function usualPoolSize(cores: number): number {
+  return Math.max(20, 4 * cores);
+}
+
+export function addPooler(wiring: Wiring, target: string): string {
+  const { values, clients } = wiring;
+  const isShared = entriesAt(values, 'pgbouncer').some(([, e]) => e['hardware'] === HARDWARE);
+  const sessions = clients.reduce((sum, { count = 1 }) => sum + mostOf(count), 0);
+  const isForReads = wiring.isForReads({ owner: { target }, key: 'target' });
+  const size = usualPoolSize(primaryCores(wiring));
+  return wiring.addEntry('pgbouncer', isForReads ? 'reads' : 'writes', {
+    server: target,
+    zone: wiring.zone,
+    hardware: isShared ? HARDWARE : addSmallHost(wiring, HARDWARE, 2 * GIB),
+    pool_mode: 'transaction',
+    default_pool_size: size,
+    max_client_conn: Math.max(100, 2 * sessions),
+    ...FAILOVER_SETTINGS,
+  });
+}
+
+/** A number of sessions may be a curve. */
+function mostOf(count: unknown): number {
+  if (typeof count === 'object' && count) return Math.max(0, ...Object.values(count).map(mostOf));
+  const parsed = typeof count === 'string' || typeof count === 'number' ? parseCount(count) : null;
+  return parsed?.ok ? parsed.value : 0;
+}
+
+function primaryCores({ values, servers, primary }: Wiring): number {
+  const name = mapAt(servers, primary)['hardware'];
+  const all = entriesAt(values, 'hardware');
+  const { cores, instance } = (all.find(([key]) => key === name) ?? all[0])?.[1] ?? {};
+  if (typeof cores === 'number') return cores;
+  return findInstance(String(instance))?.vcpus ?? DEFAULT_CORES;
+}

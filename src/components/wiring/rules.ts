@@ -1,0 +1,95 @@
+/** What a component or an HA manager declares so that it can be wired into any scenario. */
+import type { Instance } from '../../hardware/presets/instances.ts';
+import type { Cloud } from '../../hardware/presets/region-prices.ts';
+import type { Values } from './values.ts';
+import type { Wiring } from './wiring.ts';
+
+/** The hook `wiring` of a definition. NAME is the part of a target `SECTION.NAME` after the dot. */
+export interface WiringRules {
+  /** The section that the other rules are about. */
+  readonly section: string;
+  readonly designs?: readonly Design[];
+  readonly additions?: readonly Addition[];
+  /** Set if the section does not describe the topology, so that it outlasts a change of design. */
+  readonly outlastsDesign?: true;
+  /** Set if the section's entries have hosts that inherit the only entry of `hardware`. */
+  readonly hasHosts?: true;
+  /** Set if the section's entries are part of the application, so that no pooler can precede them. */
+  readonly isInApplication?: true;
+  /** The keys of each entry that name where it sends writes and reads. */
+  readonly passesOn?: { readonly writes: string; readonly reads?: string };
+  /** Returns the target of clients without `connect`, if the section changes that. */
+  defaultTarget?(section: Values): string | undefined;
+  /** Whether the endpoint leads to standbys. */
+  isForReads?(name: string, section: Values): boolean;
+  /** Whether the endpoint shares server connections among its clients. */
+  isPooled?(name: string): boolean;
+  /** Returns the service's own pooled endpoint for an endpoint, if it has one. */
+  pooledEndpoint?(name: string): string;
+  /** Puts a new pooler in front of a target, and returns its endpoint. */
+  addPooler?(wiring: Wiring, target: string): string;
+  /** Set if it replaces a lost primary. Every HA manager does. */
+  readonly recoversPrimary?: true;
+  /** The keys that a new design with this section takes over from the old topology. */
+  readonly keptKeys?: readonly string[];
+  /** Its endpoint that leads to all standbys. */
+  readonly readEndpoint?: string;
+  /** Returns the servers that a new reader record should list. */
+  readers?(wiring: Wiring): readonly string[];
+  /** Marks a new standby as a read replica, which is not meant to be promoted. */
+  prepareReplica?(wiring: Wiring, name: string): void;
+}
+
+/** A complete topology, as its vendor or a careful DBA would set it up. */
+export interface Design {
+  readonly name: string;
+  /** A sentence fragment, such as `three servers under Patroni`. */
+  readonly summary: string;
+  readonly hosting: Hosting;
+  /** Set if it divides the tables among servers by `workload.distribute`. */
+  readonly isSharded?: true;
+  /** A comment for each section that it writes. */
+  readonly comments: Readonly<Record<string, string>>;
+  /** Builds on a lone primary, and returns where clients connect. */
+  wire(wiring: Wiring): Endpoints;
+}
+
+export interface Endpoints {
+  readonly writes: string;
+  /** Returns a target that leads to standbys; absent if none serves reads. */
+  readonly reads?: () => string;
+  /** Set if `writes` may still lead to a former primary, so that clients check its role. */
+  readonly mayBeStale?: true;
+}
+
+/** A part that can be added to any topology. */
+export interface Addition {
+  readonly name: string;
+  readonly summary: string;
+  /** Set if it adds a server, so that it may be named several times. */
+  readonly addsServers?: true;
+  readonly comments: Readonly<Record<string, string>>;
+  add(wiring: Wiring): void;
+}
+
+/** How the servers of a design are bought. */
+export interface Hosting {
+  /** As in `RDS has no such class`. */
+  readonly name: string;
+  /** The only cloud in which it is sold, if there is such a limit. */
+  readonly cloud?: Cloud;
+  /** Returns the common instance types in a cloud, as patterns such as `r7g.*`. */
+  series(cloud: Cloud): readonly string[];
+  sells(instance: Instance): boolean;
+  /** Set if it sells vCPUs and memory, for which an instance type only stands. */
+  readonly sellsShapes?: true;
+  /** Set if a server has a volume that is bought by size and speed. */
+  readonly hasVolume?: true;
+  /** Set if the service sizes shared_buffers. */
+  readonly sizesBuffers?: true;
+  /** Set if a server may be any machine, also one that is not a cloud instance. */
+  readonly isSelfManaged?: true;
+}
+
+/** Thrown if a design or an addition cannot be applied. The message gives the cause and the fix. */
+export class CannotWire extends Error {}
