@@ -57,6 +57,9 @@ export type { PlanAnswer, Planned, PlanRequest } from './sql/compile/request.ts'
 export { type CapacityResult, findCapacity } from './studies/capacity/capacity.ts';
 export type { CapacityReport, Probe, VariantCapacity } from './studies/capacity/result.ts';
 export type { CapacityOptions } from './studies/capacity/search.ts';
+export { type Application, applicationScenario } from './studies/designs/application.ts';
+export { compareDesigns, type DesignOptions } from './studies/designs/compare.ts';
+export type { ComparedDesign, DesignComparison } from './studies/designs/result.ts';
 export { type FastOptions, simulateFast } from './studies/fast/simulate-fast.ts';
 export { localSimulator } from './studies/local-simulator.ts';
 export type { Simulator } from './studies/simulator.ts';

@@ -7,6 +7,12 @@ import { addCapacity } from './commands/capacity.ts';
 import { type CheckOptions, checkCommand } from './commands/check.ts';
 import { addClaims } from './commands/claims.ts';
 import { type CompareOptions, compareCommand } from './commands/compare.ts';
+import {
+  addDesignOptions,
+  type DesignsOptions,
+  designsCommand,
+  misuseOf,
+} from './commands/compare-designs.ts';
 import { type ExplainOptions, explainCommand } from './commands/explain.ts';
 import { explainPlans } from './commands/explain-plans.ts';
 import { type HuntOptions, huntCommand } from './commands/hunt.ts';
@@ -53,6 +59,8 @@ const COMPARE_EXAMPLES = `
 To compare the variants of one scenario, use \`pgherd run --seeds 5\`.
 
 Examples:
+  $ pgherd compare --designs single,rds-multi-az,aurora,patroni --load 2000/s --data 200GB
+  $ pgherd compare shop.yaml --designs aurora,patroni+pooler --slo 'commits.lost == 0'
   $ pgherd compare small.yaml large.yaml            compare two instance types
   $ pgherd compare patroni.yaml rds.yaml --seeds 20 --html topologies.html`;
 
@@ -195,20 +203,25 @@ function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void):
 function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   const compare = program
     .command('compare')
-    .summary('compare the results and costs of several scenarios')
+    .summary('compare named designs for a load, or several scenarios')
     .description(
       'Runs the base configuration of each scenario with the same seeds, shows the means side ' +
-        'by side, and marks statistically significant differences from the first scenario.',
+        'by side, and marks statistically significant differences from the first scenario. ' +
+        'With --designs, it instead sizes each design for a typical application or for the ' +
+        'workload of one scenario, runs it, and fails its primary.',
     )
-    .argument('<file...>', 'scenario files, or names of bundled scenarios')
+    .argument('[file...]', 'scenario files, or names of bundled scenarios')
     .option('--set <path=value>', 'override a value in every scenario (repeatable)', collect)
     .option('--seed <n>', "the first seed (default: the first scenario's)", wholeNumber(0))
     .option('--seeds <n>', 'number of seeds (default: 5)', wholeNumber(1, MOST_RUNS));
-  reporting(compare)
+  addDesignOptions(reporting(compare))
     .addHelpText('after', COMPARE_EXAMPLES)
-    .action(async (files: string[], options: CompareOptions) =>
-      finish(await compareCommand(files, options, io)),
-    );
+    .action(async (files: string[], options: CompareOptions & DesignsOptions) => {
+      const misuse = misuseOf(files, options);
+      if (misuse !== null) return finish(refuse([`pgherd: ${misuse}`], io));
+      const command = options.designs ? designsCommand : compareCommand;
+      finish(await command(files, options, io));
+    });
 }
 
 function addHunt(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
@@ -314,6 +327,11 @@ function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => voi
     .description('Writes a small, runnable scenario to a file or to standard output.')
     .argument('[file]', 'the file to create (default: standard output)')
     .option('--from <scenario>', 'copy this scenario instead')
+    .addOption(
+      new Option('--design <name>', 'write this design instead, such as aurora+pooler').conflicts(
+        'from',
+      ),
+    )
     .option('--force', 'overwrite the file if it exists')
     .addHelpText('after', NEW_EXAMPLES)
     .action((file: string | undefined, options: NewOptions) =>

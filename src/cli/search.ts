@@ -75,7 +75,7 @@ export function overridesOf({ set = [], slo }: SearchOptions): string[] {
  * an internal error in any candidate are reported here and become the exit status.
  */
 export async function withSearch(
-  file: string,
+  file: string | Source,
   options: SearchOptions,
   io: Io,
   body: (search: Search) => Promise<ExitStatus>,
@@ -105,7 +105,9 @@ export async function withSearch(
     if (!(thrown instanceof SearchStopped)) throw thrown;
     if (thrown.fault === null || thrown.candidate === null) return EXIT.interrupted;
     const { variant, seed, set: derived } = thrown.candidate;
-    const replay = replayCommand(file, variant, seed, { set: [...set, ...derived] });
+    const replay = replayCommand(typeof file === 'string' ? file : file.file, variant, seed, {
+      set: [...set, ...derived],
+    });
     return explainFault(thrown.fault, replay, io);
   }
 }

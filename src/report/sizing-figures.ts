@@ -106,6 +106,10 @@ export function closeCallRemark({ closeCalls = [] }: Sizing, label: string): str
 }
 
 export function billRows({ bill, load }: Winner): Rows {
+  return billTable(bill, load!.monthly);
+}
+
+export function billTable(bill: Winner['bill'], monthly: number | null): Rows {
   return [
     ['item', 'quantity', 'unit price', 'a month'],
     ...bill.map((each) => [
@@ -114,7 +118,7 @@ export function billRows({ bill, load }: Winner): Rows {
       formatUnitPrice(each),
       `${each.estimate ? '~' : ''}${formatDollars(each.monthly)}`,
     ]),
-    ['total', '', '', formatDollars(load!.monthly)],
+    ['total', '', '', formatDollars(monthly)],
   ];
 }
 

@@ -25,6 +25,13 @@ const LOOK_UPS: readonly LookUp[] = [
     examples: ['vacuum', 'patroni etcd'],
   },
   {
+    name: 'designs',
+    summary: 'list or search the named designs and their additions',
+    description: 'Lists the topologies that `compare --designs`, `new --design` and `design` take.',
+    examples: ['rds', 'pooler'],
+    listing: async () => (await import('../../report/reference/designs.ts')).designListing(),
+  },
+  {
     name: 'metrics',
     summary: 'list or search the metrics',
     description: 'Lists the metrics that results contain and checks can use, with their units.',

@@ -1,6 +1,8 @@
 import { basename } from 'node:path';
 import { obstacleTo, writeWhole } from '../../platform/output-files.ts';
 import { isFile } from '../../platform/paths.ts';
+import { designStarter } from '../../report/designs/scenario-text.ts';
+import { readDesigns } from '../../studies/designs/question.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
@@ -9,6 +11,7 @@ import { commandLine, pathArgument } from './replay.ts';
 
 export interface NewOptions {
   from?: string;
+  design?: string;
   force?: boolean;
 }
 
@@ -43,5 +46,10 @@ function textFor(file: string | undefined, options: NewOptions, io: Io): Text {
     return { ok: true, text: rebased(found.source.text, found.source.file, file ?? '-') };
   }
   const name = file === undefined || file === '-' ? 'my-cluster' : file;
-  return { ok: true, text: io.model.starter(basename(name).replace(/\.ya?ml$/, '')) };
+  const stem = basename(name).replace(/\.ya?ml$/, '');
+  if (options.design === undefined) return { ok: true, text: io.model.starter(stem) };
+  const designs = readDesigns(options.design);
+  if (!designs.ok) return { ok: false, message: `--design: ${designs.why}` };
+  if (designs.value.length > 1) return { ok: false, message: '--design takes one, such as aurora' };
+  return { ok: true, text: designStarter(stem, designs.value[0]!) };
 }

@@ -93,12 +93,15 @@ export interface Plan {
 
 /** Loads the scenario, validates the options and lists the tasks, without simulating. */
 export async function prepare(
-  file: string,
+  file: string | Source,
   options: RunOptions,
   io: Io,
 ): Promise<({ ok: true } & Plan) | { ok: false; messages: string[] }> {
   const wrong = (message: string) => ({ ok: false as const, messages: [`pgherd: ${message}`] });
-  const found = findScenario(file, io.scenarios);
+  const found =
+    typeof file === 'string'
+      ? findScenario(file, io.scenarios)
+      : { ok: true as const, source: file };
   if (!found.ok) return wrong(found.message);
   const files = [options.json === '-' ? undefined : options.json, options.html, options.history];
   files.push(...exportFiles(options));

@@ -8,7 +8,7 @@ import type { Wiring } from '../wiring/wiring.ts';
 
 const WORKERS = 2;
 const DEFAULT_CONNECTIONS = 100;
-const PGBENCH_COLUMNS = {
+export const PGBENCH_COLUMNS = {
   pgbench_accounts: 'aid',
   pgbench_history: 'aid',
   pgbench_branches: 'bid',
@@ -30,7 +30,7 @@ const design: Design = {
   name: 'citus',
   summary: 'a Citus coordinator and two workers, each with a synchronous standby under Patroni',
   hosting: SELF_MANAGED,
-  isSharded: true,
+  shards: WORKERS,
   comments: {
     ...PATRONI_COMMENTS,
     citus: 'The coordinator sends each statement to the workers that have its rows.',

@@ -1,11 +1,15 @@
 /** The designs of Amazon RDS and Aurora. */
 import type { Instance } from '../../hardware/presets/instances.ts';
+import { IO_OPTIMIZED_OVER_STANDARD } from '../../hardware/presets/prices.ts';
 import { addPrimaryRecord, addReaderRecord } from '../wiring/records.ts';
 import type { Design, Endpoints, Hosting, WiringRules } from '../wiring/rules.ts';
 import { mapAt } from '../wiring/values.ts';
 import type { Wiring } from '../wiring/wiring.ts';
 
 export const AURORA_CLASSES = /^(?:db\.)?(?:[rx]\d|t\dg?\.(?:medium|large)$)/;
+
+/** The price of I/O-Optimized storage as a multiple of Standard's. */
+const IO_OPTIMIZED_STORAGE = 2.25;
 
 const isClass = ({ provider }: Instance) => provider === 'rds';
 
@@ -31,6 +35,15 @@ const AURORA: Hosting = {
   series: RDS.series,
   sells: (instance) => isClass(instance) && AURORA_CLASSES.test(instance.name),
   sizesBuffers: true,
+  tariff: {
+    isCheaper: (cost) =>
+      cost.total('io_requests') >
+      (IO_OPTIMIZED_OVER_STANDARD - 1) * cost.total('instances') +
+        (IO_OPTIMIZED_STORAGE - 1) * cost.total('storage'),
+    choose({ servers, primary }) {
+      mapAt(servers, primary)['storage'] = { kind: 'aurora', io_optimized: true };
+    },
+  },
 };
 
 const ENDPOINT = { dns: 'The endpoints of the service. `primary` moves in a failover.' };

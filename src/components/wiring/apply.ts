@@ -20,10 +20,17 @@ export function wiringOf(values: Values): Wiring {
   return new Wiring(values, RULES);
 }
 
-/** Changes `values`, and returns the notes for the user. Throws `CannotWire`. */
-export function applyDesign(values: Values, { design, additions }: DesignName): string[] {
+/**
+ * Changes `values`, and returns the notes for the user. `equip` gives the lone primary its hardware;
+ * by default, that nearest to what it has. Throws `CannotWire`.
+ */
+export function applyDesign(
+  values: Values,
+  { design, additions }: DesignName,
+  equip = moveTo,
+): string[] {
   const wiring = wiringOf(values);
-  if (design !== null) replaceTopology(wiring, design);
+  if (design !== null) replaceTopology(wiring, design, equip);
   for (const addition of additions) addition.add(wiring);
   for (const key of ['postgresql', 'hosts', 'hardware'])
     if (JSON.stringify(values[key]) === '{}') remove(values, key);
@@ -31,7 +38,7 @@ export function applyDesign(values: Values, { design, additions }: DesignName): 
 }
 
 /** Keeps the primary's name, hardware and settings, so that faults and checks can still name it. */
-function replaceTopology(wiring: Wiring, design: Design): void {
+function replaceTopology(wiring: Wiring, design: Design, equip: typeof moveTo): void {
   const { values } = wiring;
   const { hosting } = design;
   if (wiring.primaries.length === 0) wiring.servers[FIRST_SERVER] = {};
@@ -44,8 +51,8 @@ function replaceTopology(wiring: Wiring, design: Design): void {
   values['servers'] = primary;
   dropUnusedHosts(wiring);
   removeSettings(values, 'synchronous_standby_names');
-  if (!design.isSharded) remove(mapAt(values, 'workload'), 'distribute');
-  moveTo(wiring, hosting);
+  if (!design.shards) remove(mapAt(values, 'workload'), 'distribute');
+  equip(wiring, hosting);
   const { writes, reads, mayBeStale } = design.wire(wiring);
   keepTimers(wiring, before);
   const forReads = readers.length > 0 ? reads?.() : undefined;

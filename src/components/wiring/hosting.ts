@@ -62,12 +62,7 @@ export function addSmallHost(wiring: Wiring, name: string, memoryBytes: number):
 /** Gives the primary the nearest machine that a hosting sells, and shared buffers to match. */
 export function moveTo(wiring: Wiring, hosting: Hosting): void {
   const { values, region } = wiring;
-  const primary = mapAt(wiring.servers, wiring.primary);
-  const [only, second] = Object.keys(mapAt(values, 'hardware'));
-  const inherited = second === undefined ? only : undefined;
-  const unused = freeName('db', Object.keys(mapAt(values, 'hardware')));
-  const name = String(primary['hardware'] ?? inherited ?? unused);
-  primary['hardware'] = name;
+  const name = primaryHardware(wiring);
   const own = mapAt(values, 'hardware', name);
   const instance = findInstance(String(own['instance']));
   if ('instance' in own && instance === null) return;
@@ -95,6 +90,14 @@ export function moveTo(wiring: Wiring, hosting: Hosting): void {
     (chosen ?? shape).memoryBytes / 4,
     MIB,
   );
+}
+
+/** Returns the name of the primary's entry of `hardware`, and gives it one if it has none. */
+export function primaryHardware({ values, servers, primary }: Wiring): string {
+  const names = Object.keys(mapAt(values, 'hardware'));
+  const server = mapAt(servers, primary);
+  server['hardware'] ??= names.length === 1 ? names[0] : freeName('db', names);
+  return String(server['hardware']);
 }
 
 /** Prefers the same type, under the name that the hosting has for it. */

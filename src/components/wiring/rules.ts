@@ -1,6 +1,7 @@
 /** What a component or an HA manager declares so that it can be wired into any scenario. */
 import type { Instance } from '../../hardware/presets/instances.ts';
 import type { Cloud } from '../../hardware/presets/region-prices.ts';
+import type { Reading } from '../../measure/reading.ts';
 import type { Values } from './values.ts';
 import type { Wiring } from './wiring.ts';
 
@@ -46,8 +47,8 @@ export interface Design {
   /** A sentence fragment, such as `three servers under Patroni`. */
   readonly summary: string;
   readonly hosting: Hosting;
-  /** Set if it divides the tables among servers by `workload.distribute`. */
-  readonly isSharded?: true;
+  /** The servers among which it divides the tables by `workload.distribute`, if it does. */
+  readonly shards?: number;
   /** A comment for each section that it writes. */
   readonly comments: Readonly<Record<string, string>>;
   /** Builds on a lone primary, and returns where clients connect. */
@@ -89,6 +90,8 @@ export interface Hosting {
   readonly sizesBuffers?: true;
   /** Set if a server may be any machine, also one that is not a cloud instance. */
   readonly isSelfManaged?: true;
+  /** A second tariff, which a bill of the usual one (the metrics `cost.*`) may show to be cheaper. */
+  readonly tariff?: { isCheaper(cost: Reading): boolean; choose(wiring: Wiring): void };
 }
 
 /** Thrown if a design or an addition cannot be applied. The message gives the cause and the fix. */

@@ -84,7 +84,7 @@ const AURORA_PER_LARGE: Readonly<Record<string, number>> = {
 
 /** Aurora's markup on RDS for the series above, used for all others. */
 const AURORA_OVER_RDS = 1.16;
-const IO_OPTIMIZED_OVER_STANDARD = 1.3;
+export const IO_OPTIMIZED_OVER_STANDARD = 1.3;
 
 /** Returns the hourly price of Aurora on the hardware of the RDS class `rds`. */
 export function auroraInstancePrice(rds: Instance, isIoOptimized: boolean): Price {

@@ -130,3 +130,8 @@ function operationsPrice(price: VolumePrice, iops: number): number {
   }
   return total;
 }
+
+/** Returns the rate per second that the tightest limit of the volume and the instance allows. */
+export function lastingRate({ limits }: DiskSpec, unit: 'operations' | 'bytes'): number {
+  return Math.min(...limits.filter(({ counts }) => counts === unit).map((each) => each.perSecond));
+}

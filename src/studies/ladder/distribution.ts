@@ -1,4 +1,6 @@
 /** Guesses which tables Citus should distribute, and by which columns. */
+
+import { PGBENCH_COLUMNS } from '../../components/citus/design.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { type CatalogForeignKey, tableName } from '../../sql/compile/tables/catalog.ts';
 import { allowedKeys, byWeight, quoted, type TableUse, tableUses } from './table-use.ts';
@@ -15,19 +17,12 @@ type Keys = ReadonlyMap<TableUse, string>;
 /** A smaller table that is only read is copied to every node. */
 const FEWEST_ROWS = 100_000;
 
-const PGBENCH = {
-  pgbench_accounts: 'aid',
-  pgbench_history: 'aid',
-  pgbench_tellers: 'tid',
-  pgbench_branches: 'bid',
-};
-
 /**
  * Returns distributions to try in order: as many tables as the joins allow, then only the busiest
  * table. Empty if no table has a usable column.
  */
 export function guessDistributions(scenario: Scenario): Distribution[] {
-  if (scenario.workload.schema === null) return [{ distribute: PGBENCH, drops: [] }];
+  if (scenario.workload.schema === null) return [{ distribute: PGBENCH_COLUMNS, drops: [] }];
   const uses = tableUses(scenario);
   const keys = new Map<TableUse, string>();
   for (const use of uses) {

@@ -1,13 +1,13 @@
 /** Describes the scenario as written, in the terms of the search space. */
 
 import { managerOf } from '../../components/managers/catalog.ts';
+import { entriesAt } from '../../components/wiring/values.ts';
 import { type Metrics, read } from '../../measure/reading.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Trial } from './candidate.ts';
 import { dailyGrowth, growingTables, type TableGrowth, tablesOf } from './growth.ts';
 import type { Choice, CommitLevel, StorageKind } from './result.ts';
-import { entriesAt } from '../../components/wiring/values.ts';
 
 export interface Current {
   readonly run: Run;
@@ -43,12 +43,6 @@ export function currentOf(run: Run, peaks: readonly Trial[]): Current {
   const manager = managerOf(scenario).manager?.name ?? null;
   const isRds = manager === 'rds' || (manager === null && machine.instance?.provider === 'rds');
   const kind = primary.storage.kind as StorageKind;
-  const doing = (what: string) =>
-    [...scenario.workload.transactions.keys()].filter((name) =>
-      peaks.some(({ result }) =>
-        read(result.metrics).exceeds(`transactions.${name}.throughput.${what}`),
-      ),
-    );
   return {
     run,
     primary,
@@ -62,9 +56,18 @@ export function currentOf(run: Run, peaks: readonly Trial[]): Current {
     dataBytes: Math.max(...servers.map(({ name }) => dataBytesOf(metrics, name))),
     bytesPerDay: dailyGrowth(run, peaks),
     growth: growingTables(run, peaks),
-    writers: doing('write'),
-    readers: doing('read'),
+    writers: doing(run, peaks, 'write'),
+    readers: doing(run, peaks, 'read'),
   };
+}
+
+/** Returns the transactions that committed writes in any of `trials`, or those that only read. */
+export function doing({ scenario }: Run, trials: readonly Trial[], what: 'read' | 'write') {
+  return [...scenario.workload.transactions.keys()].filter((name) =>
+    trials.some(({ result }) =>
+      read(result.metrics).exceeds(`transactions.${name}.throughput.${what}`),
+    ),
+  );
 }
 
 /** Returns the choice that changes nothing. */

@@ -1,4 +1,6 @@
 /** Names candidates, and writes the winner's shopping list and scenario. */
+
+import { entriesAt, remove, type Values } from '../../components/wiring/values.ts';
 import { findInstance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import type { RunResult } from '../../measure/result.ts';
@@ -11,7 +13,6 @@ import { isAboutFailure } from './requirements.ts';
 import type { Choice, DiskChoice, StorageKind } from './result.ts';
 import { hasDisk, waitsForStandby } from './space.ts';
 import { copyOf } from './values.ts';
-import { entriesAt, remove, type Values } from '../../components/wiring/values.ts';
 
 const SERVICES: Readonly<Record<StorageKind, string>> = {
   local: 'self-managed PostgreSQL',
@@ -50,7 +51,7 @@ const COMMITS = {
   remote_apply: 'remote_apply',
 };
 
-function diskLabel({ kind, iops, bytesPerSecond, bytes }: DiskChoice): string {
+export function diskLabel({ kind, iops, bytesPerSecond, bytes }: DiskChoice): string {
   const throughput = bytesPerSecond !== null && iops === null && `${bytesPerSecond / MIB}MB/s`;
   const requests = iops !== null && `${iops % 1000 === 0 ? `${iops / 1000}k` : iops} IOPS`;
   return [kind, bytes !== null && writeSize(bytes, MIB), requests, throughput]

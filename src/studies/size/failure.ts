@@ -1,13 +1,13 @@
 /** The standard failure, which measures loss and downtime if the scenario has no faults. */
+
+import { entriesAt, freeName, mapAt, type Values } from '../../components/wiring/values.ts';
 import { MILLISECOND, SECOND } from '../../kernel/time.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Current } from './current.ts';
-import { entriesAt, freeName, mapAt, type Values } from '../../components/wiring/values.ts';
 
-const CUT_OFF_AT = 3 * SECOND;
-const POWER_OFF_AT = 4 * SECOND;
-const HOST_RETURNS_AFTER = 300 * SECOND;
+const LEAD_SECONDS = 3;
+export const HOST_RETURNS_AFTER = 300 * SECOND;
 /** Neon starts a compute on another host instead of waiting for the failed one. */
 const NEON_RETURNS_AFTER = 10 * SECOND;
 const RECOVERY = 60 * SECOND;
@@ -17,27 +17,37 @@ export const STANDARD_FAILURE =
   'then loses power. Its host returns with its disk after 5 min (on Neon, a new one after 10 s). ' +
   'A probe with short timeouts measures the downtime';
 
-/** Adds the standard failure to `values`, those of the screening run `window`. */
-export function addStandardFailure(values: Values, window: Run, current: Current): void {
+/** Adds the standard failure to `values`, those of the screening run `window`, after a lead. */
+export function addStandardFailure(
+  values: Values,
+  window: Run,
+  current: Pick<Current, 'primary' | 'writers' | 'readers'>,
+  leadSeconds = LEAD_SECONDS,
+): void {
+  const cutOffAt = leadSeconds * SECOND;
+  const powerOffAt = cutOffAt + SECOND;
   const { servers } = window.scenario;
   const primary = servers.get(current.primary.name)!;
   const standbys = [...servers.values()]
     .filter((server) => server.standbyOf !== null && server.primary === primary.name)
     .map(({ name }) => name);
-  const away = primary.storage.kind === 'neon' ? NEON_RETURNS_AFTER : HOST_RETURNS_AFTER;
+  const away =
+    primary.storage.kind === 'neon' && !('neon' in values)
+      ? NEON_RETURNS_AFTER
+      : HOST_RETURNS_AFTER;
   const cut = {
-    at: writeDuration(CUT_OFF_AT),
+    at: writeDuration(cutOffAt),
     partition: [[primary.name], standbys],
     for: '1100ms',
   };
   // The cut exposes asynchronous replication. The model of a Multi-AZ instance would abandon its
   // synchronous mirror at once, and then never fail over.
-  const isMirrored = 'rds' in values && standbys.length === 1;
+  const isMirrored = 'rds' in values && mapAt(values, 'rds')['deployment'] !== 'cluster';
   values['faults'] = [
     ...(standbys.length > 0 && !isMirrored ? [cut] : []),
-    { at: writeDuration(POWER_OFF_AT), power_off: primary.name, for: writeDuration(away) },
+    { at: writeDuration(powerOffAt), power_off: primary.name, for: writeDuration(away) },
   ];
-  values['duration'] = writeDuration(POWER_OFF_AT + away + RECOVERY);
+  values['duration'] = writeDuration(powerOffAt + away + RECOVERY);
   values['warmup'] = '0s';
   const groups = entriesAt(values, 'workload', 'clients');
   const clients = mapAt(values, 'workload', 'clients');
@@ -46,8 +56,8 @@ export function addStandardFailure(values: Values, window: Run, current: Current
     if (probe) clients[freeName('probe', Object.keys(clients))] = probe;
   }
   for (const [name, group] of groups) {
-    if (window.scenario.workload.clients.get(name)!.starts >= POWER_OFF_AT) group['starts'] = '0s';
-    group['ends'] = writeDuration(POWER_OFF_AT + MILLISECOND);
+    if (window.scenario.workload.clients.get(name)!.starts >= powerOffAt) group['starts'] = '0s';
+    group['ends'] = writeDuration(powerOffAt + MILLISECOND);
   }
 }
 

@@ -1,4 +1,7 @@
 /** Gives a scenario's servers the instance type and disk of a choice. */
+
+import { removeSettings } from '../../components/wiring/hosting.ts';
+import { freeName, mapAt, type Values } from '../../components/wiring/values.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import { significant } from '../../kernel/format.ts';
@@ -6,7 +9,6 @@ import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Current } from './current.ts';
 import type { Choice, DiskChoice } from './result.ts';
-import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 
 /** The lowest `speed` that a scenario may have. */
 const SLOWEST = 0.01;
@@ -56,7 +58,7 @@ function machineOf({ name, vcpus, memoryBytes }: Instance, { storage }: Choice):
   return isShape ? { cores: vcpus, memory: writeSize(memoryBytes, MIB) } : { instance: name };
 }
 
-function diskOf({ kind, iops, bytesPerSecond, bytes }: DiskChoice): Values {
+export function diskOf({ kind, iops, bytesPerSecond, bytes }: DiskChoice): Values {
   return {
     kind,
     ...(bytes !== null && { size: writeSize(bytes, MIB) }),
@@ -66,7 +68,7 @@ function diskOf({ kind, iops, bytesPerSecond, bytes }: DiskChoice): Values {
 }
 
 /** Measured CPU costs still describe the workload, but disk latencies describe one disk. */
-function withoutDisk({ disk: _, ...profile }: Values): Values {
+export function withoutDisk({ disk: _, ...profile }: Values): Values {
   return profile;
 }
 
@@ -84,10 +86,4 @@ function applyMemory(values: Values, current: Current, instance: Instance, choic
   const settings = mapAt(values, 'postgresql');
   settings['shared_buffers'] = writeSize(instance.memoryBytes / 4, MIB);
   if (isTooLarge) settings['maintenance_work_mem'] = writeSize(most, MIB);
-}
-
-/** Removes PostgreSQL settings from the top level and from every server. */
-export function removeSettings(values: Values, ...keys: string[]): void {
-  for (const owner of [values, ...entriesAt(values, 'servers').map(([, server]) => server)])
-    remove((owner['postgresql'] ?? {}) as Values, ...keys);
 }

@@ -1,4 +1,6 @@
 /** Prepares a search: its requirements, and the runs from which each candidate's runs derive. */
+
+import { entriesAt, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { type Comparison, parseComparison } from '../../scenario/checks/expression.ts';
 import { referencesInSlo } from '../../scenario/checks/references.ts';
@@ -26,7 +28,6 @@ import {
 import type { Choice, Requirement } from './result.ts';
 import { applyTopology } from './topology.ts';
 import { changesTo, copyOf } from './values.ts';
-import { entriesAt, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 
 /** A screening run has fewer transactions if these would cost more CPU seconds than this. */
 const SCREENING_TRANSACTIONS = 5000;
@@ -169,7 +170,11 @@ async function measurePeak(frozen: Run, simulator: Simulator, seed: number): Pro
   return { frozen, baseline: await screen(transactions, tps), transactions, tps };
 }
 
-async function deriveOrThrow(simulator: Simulator, from: Run, changes: Changes): Promise<Run> {
+export async function deriveOrThrow(
+  simulator: Simulator,
+  from: Run,
+  changes: Changes,
+): Promise<Run> {
   const derived = await simulator.derive(from, changes);
   if (!derived.ok) throw new CannotSize(derived.problems);
   return derived.run;

@@ -1,5 +1,6 @@
 /** Predicts what other hardware would change, from the demands that one run has measured. */
 import { distributionOf } from '../../hardware/presets/laws.ts';
+import { lastingRate } from '../../hardware/presets/volume.ts';
 import { read } from '../../measure/reading.ts';
 import type { ComparisonResult } from '../../measure/result.ts';
 import type { Machine } from '../../scenario/model.ts';
@@ -90,7 +91,9 @@ function relievesDisk({ measured: { result }, server, from, to, limit }: Upgrade
   const isQuicker = latencyRatio(from, to, 'fsync') < 1 || latencyRatio(from, to, 'read') < 1;
   const isWider =
     to.disk.queueDepth > from.disk.queueDepth ||
-    (['operations', 'bytes'] as const).some((unit) => rateOf(to, unit) > rateOf(from, unit));
+    (['operations', 'bytes'] as const).some(
+      (unit) => lastingRate(to.disk, unit) > lastingRate(from.disk, unit),
+    );
   const isFull = read(result.metrics).exceeds(`servers.${server}.panics`);
   return (
     (isQuicker && demand > 0) ||
@@ -147,10 +150,4 @@ function stretch(utilization: number, cores: number): number {
 function latencyRatio(from: Machine, to: Machine, request: 'fsync' | 'read'): number {
   const [before, after] = [from, to].map(({ disk }) => distributionOf(disk[request]).mean);
   return before! > 0 ? after! / before! : 1;
-}
-
-/** Returns the rate per second that the tightest limit of the volume and the instance allows. */
-function rateOf({ disk }: Machine, unit: 'operations' | 'bytes'): number {
-  const limits = disk.limits.filter(({ counts }) => counts === unit);
-  return Math.min(...limits.map(({ perSecond }) => perSecond));
 }

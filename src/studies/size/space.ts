@@ -29,11 +29,11 @@ const COMMON: Readonly<Record<Instance['provider'], readonly string[]>> = {
 /** Above this many sessions, the default space also tries a pooler. */
 const MANY_SESSIONS = 200;
 const ADDED_POOL_SIZE = 50;
-const SMALLEST_VOLUME = 20 * GIB;
+export const SMALLEST_VOLUME = 20 * GIB;
 /** Growth alone does not make a volume larger than this, the limit of gp2. */
 const LARGEST_VOLUME = 16_384 * GIB;
 /** RDS allows provisioned gp3 performance only from this size. */
-const STRIPED_VOLUME = 400 * GIB;
+export const STRIPED_VOLUME = 400 * GIB;
 
 export function waitsForStandby(level: CommitLevel): boolean {
   return level !== 'off' && level !== 'local';

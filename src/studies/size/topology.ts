@@ -1,11 +1,11 @@
 /** Gives a scenario the standbys, storage kind, commit level and pooling of a choice. */
 import { MANAGERS } from '../../components/managers/catalog.ts';
+import { removeSettings } from '../../components/wiring/hosting.ts';
+import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 import type { Current } from './current.ts';
-import { removeSettings } from './hardware.ts';
 import type { Choice } from './result.ts';
 import { addPooler, followPrimary, replaceReaders, routeReads } from './routes.ts';
 import { waitsForStandby } from './space.ts';
-import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 
 export interface TopologyOptions {
   /** Whether standbys should get the read-only transactions. */

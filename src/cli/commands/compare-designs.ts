@@ -1,0 +1,219 @@
+/** `pgherd compare --designs`: sizes named designs for one load, and compares them. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Command, InvalidArgumentError } from 'commander';
+import { MIB } from '../../hardware/sizes.ts';
+import { isPoorMatch } from '../../measure/match.ts';
+import { withFirstWarnings } from '../../measure/warnings.ts';
+import { collisionOf, obstacleTo, writeWhole } from '../../platform/output-files.ts';
+import { isFile } from '../../platform/paths.ts';
+import { renderComparisonHtml } from '../../report/designs/page.ts';
+import { SAVED_HEADER, savedDesignText } from '../../report/designs/scenario-text.ts';
+import { renderComparison } from '../../report/designs/text.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { formatProblem } from '../../scenario/problem.ts';
+import { writeShare, writeSize } from '../../scenario/units.ts';
+import { type Application, applicationScenario } from '../../studies/designs/application.ts';
+import { compareDesigns } from '../../studies/designs/compare.ts';
+import {
+  DEFAULT_APPLICATION,
+  type Read,
+  readData,
+  readDesigns,
+  readLoad,
+  readReads,
+  readRegion,
+} from '../../studies/designs/question.ts';
+import type { DesignComparison } from '../../studies/designs/result.ts';
+import { rateText } from '../../studies/load.ts';
+import { CannotSize } from '../../studies/size/plan.ts';
+import { inputsOf } from '../../workers/source-files.ts';
+import { EXIT, type ExitStatus } from '../exit.ts';
+import { importGuesses, withImportWarning } from '../import-guesses.ts';
+import type { Io } from '../io.ts';
+import { collect } from '../option-values.ts';
+import { pageCommand } from '../page-command.ts';
+import { publishSearch, type Search, type SearchOptions, withSearch } from '../search.ts';
+import { commandLine } from './replay.ts';
+import { refuse } from './run.ts';
+
+export interface DesignsOptions extends SearchOptions {
+  designs?: string[];
+  load?: number;
+  reads?: number;
+  data?: number;
+  region?: string;
+  save?: string;
+}
+
+const OWN_OPTIONS = ['load', 'reads', 'data', 'region', 'slo', 'save'] as const;
+const SHARED_OPTIONS = ['designs', 'set', 'seed', 'jobs', 'json', 'html', 'quiet'];
+const EXAMPLE = 'pgherd compare --designs single,aurora,patroni --load 2000/s';
+
+export function addDesignOptions(command: Command): Command {
+  const parser =
+    <Value>(read: (text: string) => Read<Value>) =>
+    (text: string) => {
+      const result = read(text);
+      if (result.ok) return result.value;
+      throw new InvalidArgumentError(`${result.why[0]!.toUpperCase()}${result.why.slice(1)}.`);
+    };
+  return command
+    .option(
+      '--designs <names>',
+      'designs, separated by commas; see `pgherd designs`',
+      parser(readDesigns),
+    )
+    .option(
+      '--load <rate>',
+      'with --designs: transactions per second (default: 1000/s)',
+      parser(readLoad),
+    )
+    .option(
+      '--reads <share>',
+      'with --designs: the read-only share (default: 80%)',
+      parser(readReads),
+    )
+    .option('--data <size>', 'with --designs: tables and indexes (default: 50GB)', parser(readData))
+    .option(
+      '--region <name>',
+      'with --designs: the region (default: us-east-1)',
+      parser(readRegion),
+    )
+    .option('--slo <check>', 'with --designs: a requirement (repeatable)', collect)
+    .option('--save <folder>', 'with --designs: write each design there as a scenario');
+}
+
+/** Returns what is wrong with the combination of files and options of `compare`, or null. */
+export function misuseOf(files: readonly string[], options: DesignsOptions): string | null {
+  const own = OWN_OPTIONS.find((key) => key in options);
+  if (options.designs === undefined) {
+    if (own !== undefined) return `--${own} needs --designs, as in \`${EXAMPLE}\``;
+    return files.length > 0 ? null : `compare needs scenario files or --designs: \`${EXAMPLE}\``;
+  }
+  const known: readonly string[] = [...OWN_OPTIONS, ...SHARED_OPTIONS];
+  const other = Object.keys(options).find((key) => !known.includes(key));
+  if (other !== undefined) {
+    const flag = other.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    return `--${flag} does not work with --designs; --save the designs and run those files`;
+  }
+  if (files.length > 1) return '--designs takes the workload of one scenario; name only one';
+  const described = (['reads', 'data'] as const).find((key) => key in options);
+  if (files.length === 0 || described === undefined) return null;
+  return `--${described} describes the typical application; ${files[0]} has its own workload`;
+}
+
+export function designsCommand(
+  [file]: readonly string[],
+  options: DesignsOptions,
+  io: Io,
+): Promise<ExitStatus> {
+  const { load, reads, data: dataBytes, region } = options;
+  const given = Object.entries({ load, reads, dataBytes, region });
+  const own = Object.fromEntries(given.filter(([, value]) => value !== undefined));
+  const application = file === undefined ? { ...DEFAULT_APPLICATION, ...own } : undefined;
+  const source = file ?? {
+    file: 'typical-application',
+    text: JSON.stringify(applicationScenario(application!)),
+  };
+  return withSearch(source, { ...options, baseOnly: true, warns: false }, io, (search) =>
+    answer(search, application, { ...options, file }, io),
+  );
+}
+
+async function answer(
+  search: Search,
+  application: Application | undefined,
+  options: DesignsOptions & { file: string | undefined },
+  io: Io,
+): Promise<ExitStatus> {
+  const { run, seed } = search.requests[0]!;
+  const { designs = [], load, region, save } = options;
+  const obstacle = save === undefined ? null : savingObstacle(save, options, search);
+  if (obstacle !== null) return refuse([`pgherd: ${obstacle}`], io);
+  let found: DesignComparison;
+  try {
+    const asked = { designs, application, load, region, seed, onStep: search.announce };
+    found = await compareDesigns(run, search.simulator, asked);
+  } catch (thrown) {
+    if (!(thrown instanceof CannotSize)) throw thrown;
+    return refuse(thrown.problems.map(formatProblem), io);
+  }
+  const guesses = importGuesses(search.source.text, options.set).workload;
+  const comparison = withImportWarning(search.source.text, {
+    ...found,
+    ...withFirstWarnings(guesses, found),
+  });
+  const built = comparison.designs.filter(({ scenario }) => scenario !== null);
+  const written = save === undefined ? [] : built.map(({ name }) => pathOf(save, name));
+  const failures = written.flatMap((path, i) => writeWhole(path, savedDesignText(built[i]!)) ?? []);
+  const saved =
+    written.length > 0 && failures.length === 0 ? `\nwrote ${written.join(', ')}\n` : '';
+  const page = { version: io.version, command: commandOf(options) };
+  const status = await publishSearch(
+    {
+      text: (style) => renderComparison(comparison, style) + saved,
+      json: () => ({ pgherd: io.version, ...comparison, written }),
+      html: async () => renderComparisonHtml(comparison, await resolved(comparison, search), page),
+    },
+    statusOf(comparison),
+    options,
+    io,
+  );
+  return failures.length > 0 ? refuse([`pgherd: ${failures[0]}`], io) : status;
+}
+
+function statusOf(comparison: DesignComparison): ExitStatus {
+  const statuses = comparison.designs.map(({ status }) => status);
+  if (statuses.every((each) => each === 'unavailable')) return EXIT.badInput;
+  if (statuses.includes('meets')) return isPoorMatch(comparison) ? EXIT.inconclusive : EXIT.held;
+  return statuses.includes('undecided') ? EXIT.inconclusive : EXIT.failed;
+}
+
+const pathOf = (folder: string, design: string) => join(folder, `${design}.yaml`);
+
+/** Creates the folder. A file in it may be replaced only if an earlier comparison wrote it. */
+function savingObstacle(
+  folder: string,
+  options: DesignsOptions,
+  { source }: Search,
+): string | null {
+  const paths = options.designs!.map((name) => pathOf(folder, name));
+  const others = [options.json, options.html].filter((path) => path && path !== '-') as string[];
+  try {
+    mkdirSync(folder, { recursive: true });
+    const foreign = paths.find(
+      (p) => isFile(p) && !readFileSync(p, 'utf8').startsWith(SAVED_HEADER),
+    );
+    if (foreign) return `${foreign}: exists and is not a saved design; choose another folder`;
+  } catch {
+    return `${folder}: cannot be used as a folder for --save`;
+  }
+  return (
+    paths.map(obstacleTo).find(Boolean) ?? collisionOf([...others, ...paths], inputsOf(source))
+  );
+}
+
+async function resolved({ designs }: DesignComparison, { requests, simulator }: Search) {
+  const { run } = requests[0]!;
+  const scenarios = new Map<string, Scenario>();
+  for (const { name, scenario } of designs) {
+    if (scenario === null) continue;
+    const { variants: _, ...values } = scenario;
+    const derived = await simulator.derive({ ...run, values }, {});
+    if (derived.ok) scenarios.set(name, derived.run.scenario);
+  }
+  return scenarios;
+}
+
+function commandOf(options: DesignsOptions & { file: string | undefined }): string {
+  const { file, designs = [], load, reads, data, region } = options;
+  const words = [
+    ...['--designs', designs.join(',')],
+    ...(load === undefined ? [] : ['--load', rateText(load)]),
+    ...(reads === undefined ? [] : ['--reads', writeShare(reads)]),
+    ...(data === undefined ? [] : ['--data', writeSize(data, MIB)]),
+    ...(region === undefined ? [] : ['--region', region]),
+  ];
+  return `${pageCommand('compare', file ? [file] : [], options)} ${commandLine(words)}`;
+}

@@ -1,0 +1,57 @@
+/** Renders a comparison of designs as one HTML page. */
+import type { Scenario } from '../../scenario/model.ts';
+import type { ComparedDesign, DesignComparison } from '../../studies/designs/result.ts';
+import { formatDollars } from '../bill.ts';
+import { renderDocument, warningSection } from '../html/document.ts';
+import { html, type Markup } from '../html/markup.ts';
+import { scrolling, table, tabs } from '../html/tables-and-tabs.ts';
+import { matchNotes } from '../match.ts';
+import { billTable } from '../sizing-figures.ts';
+import { TOPOLOGY_CSS } from '../topology/style.ts';
+import { topologySvg } from '../topology/svg.ts';
+import { topologyOf } from '../topology/topology.ts';
+import { savedDesignText } from './scenario-text.ts';
+import { answerText, comparisonRows, questionText, reasonLines, TABLE_NOTE } from './wording.ts';
+
+/** `scenarios` has the resolved scenario of each design, by name, for its diagram. */
+export function renderComparisonHtml(
+  comparison: DesignComparison,
+  scenarios: ReadonlyMap<string, Scenario>,
+  { version, command }: { version: string; command?: string },
+): string {
+  const { designs, assumptions, warnings } = comparison;
+  const built = designs.filter(({ figures }) => figures !== null);
+  const parts = built.map((each) => ({
+    label: each.name,
+    body: designMarkup(each, scenarios.get(each.name)),
+  }));
+  const figures = html`<h2>Comparison</h2>${table(comparisonRows(comparison), { text: [1] })}
+<ul>${reasonLines(comparison).map((line) => html`<li>${line}</li>`)}</ul>
+<p class="why">${[TABLE_NOTE, ...assumptions].join(' ')}</p>`;
+  return renderDocument({
+    title: 'Designs compared',
+    facts: questionText(comparison),
+    answer: answerText(comparison),
+    caveat: matchNotes([comparison]).join(' '),
+    standing: designs.some(({ status }) => status === 'meets') ? 'held' : 'failed',
+    sections: [
+      ['Comparison', figures],
+      ['Designs', parts.length > 0 ? html`<h2>Designs</h2>${tabs('design', parts)}` : null],
+      ['Warnings', warningSection(warnings)],
+    ],
+    warnings: warnings.length,
+    command,
+    version,
+    style: TOPOLOGY_CSS,
+  });
+}
+
+function designMarkup(design: ComparedDesign, scenario: Scenario | undefined): Markup {
+  const { servers, machine, disk, busiest, bill, monthly } = design.figures!;
+  const volume = disk === null ? '' : ` with ${disk}`;
+  return html`<p><b>${design.name}</b>: ${design.summary}. ${servers} × ${machine}${volume}, for
+${formatDollars(monthly)} a month. The busiest resource is ${busiest ?? 'none'}.</p>
+${scenario ? scrolling(topologySvg(topologyOf(scenario))) : null}
+${table(billTable(bill, monthly))}
+<details><summary>Scenario</summary>${scrolling(html`<pre>${savedDesignText(design)}</pre>`)}</details>`;
+}

@@ -1,0 +1,87 @@
+/** Writes a design as a commented scenario file. */
+import { Document, isMap, isScalar, isSeq, type Scalar, visit, type YAMLMap } from 'yaml';
+import { applyDesign, topologySections } from '../../components/wiring/apply.ts';
+import { type DesignName, parseDesign, summaryOf } from '../../components/wiring/catalog.ts';
+import type { Values } from '../../components/wiring/values.ts';
+import type { ComparedDesign } from '../../studies/designs/result.ts';
+import { escapeControls } from '../control-characters.ts';
+
+/** The first words of a saved design, by which a later comparison knows that it may replace it. */
+export const SAVED_HEADER = '# Written by `pgherd compare --designs`';
+
+const WIDTH = 100;
+const FIRST = ['name', 'title', 'seed', 'duration', 'warmup', 'network', 'hardware', 'postgresql'];
+const LAST = ['workload', 'faults', 'slo', 'expect', 'variants'];
+
+const STARTER_COMMENTS = {
+  hardware:
+    '`pgherd instances` lists the types, and `pgherd size` finds the cheapest that will do.',
+  workload: 'Replace this by your own tables and SQL. The timeouts end waits on a dead host.',
+  variants: 'A variant can switch the design (design: aurora) or add to it (design: +pooler).',
+};
+
+/** Returns the scenario of `pgherd new --design`. `design` must be a valid name with a design. */
+export function designStarter(name: string, design: string): string {
+  const parts = partsOf(design);
+  const run = { 'select-only': 4, 'simple-update': 1 };
+  const values: Values = {
+    name,
+    title: summaryOf(parts),
+    duration: '4min',
+    warmup: '10s',
+    workload: { pgbench: { scale: 10 }, clients: { app: { count: 8, rate: '50/s', run } } },
+  };
+  applyDesign(values, parts);
+  const hasStandby = Object.keys(values['servers'] as Values).length > 1;
+  const isAutomatic = hasStandby && !('on_call' in values);
+  values['faults'] = [{ at: '30s', power_off: 'pg1', ...(!isAutomatic && { for: '2min' }) }];
+  const other = design === 'aurora' ? 'patroni' : 'aurora';
+  values['variants'] = { [other]: { design: other } };
+  return commented(values, { ...STARTER_COMMENTS, ...commentsOf(parts) });
+}
+
+/** Returns the file of a design that a comparison has sized and run. */
+export function savedDesignText({ name, scenario }: ComparedDesign): string {
+  const header = [
+    `${SAVED_HEADER} for ${escapeControls(name)}.`,
+    '# The base is the short run that gave its latency and cost, and the variant gave its downtime.',
+  ];
+  return `${header.join('\n')}\n${commented(scenario!, commentsOf(partsOf(name)))}`;
+}
+
+function partsOf(name: string): DesignName {
+  const parsed = parseDesign(name);
+  if (!parsed.ok) throw new Error(parsed.why);
+  return parsed;
+}
+
+function commentsOf({ design, additions }: DesignName): Record<string, string> {
+  return Object.assign({}, ...additions.map((each) => each.comments), design?.comments);
+}
+
+/** Puts the sections in the usual order, and writes each map on one line if it fits. */
+function commented(values: Values, comments: Readonly<Record<string, string>>): string {
+  const known = [...FIRST, ...topologySections()];
+  const others = Object.keys(values).filter((key) => ![...known, ...LAST].includes(key));
+  const keys = [...known, ...others, ...LAST].filter((key) => key in values);
+  const ordered = Object.fromEntries(keys.map((key) => [key, values[key]]));
+  const document = new Document(ordered, { aliasDuplicateObjects: false });
+  visit(document, {
+    Collection(_, node, path) {
+      const text = JSON.stringify(node).replaceAll('"', '').replace(/[:,]/g, '$& ');
+      const items: unknown[] = node.items;
+      const isOfMaps = items.some((each) => isMap((each as { value?: unknown }).value ?? each));
+      const fits = text.length + path.length + 16 <= WIDTH && !text.includes('\\n');
+      const isInner = path.length > 3 || (path.length === 3 && !isOfMaps);
+      if ((isMap(node) || isSeq(node)) && isInner && fits) node.flow = true;
+    },
+  });
+  for (const { key } of (document.contents as YAMLMap).items) {
+    const name = isScalar(key) ? String(key.value) : '';
+    const hasComment = Object.hasOwn(comments, name);
+    if (hasComment) (key as Scalar).commentBefore = ` ${comments[name]}`;
+    if (hasComment || ['network', 'servers', ...LAST].includes(name))
+      (key as Scalar).spaceBefore = true;
+  }
+  return document.toString({ lineWidth: 0, blockQuote: 'literal', flowCollectionPadding: false });
+}

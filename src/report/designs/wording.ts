@@ -1,0 +1,107 @@
+/** The sentences and the table of a comparison of designs, for the terminal and for pages. */
+import {
+  formatBytes,
+  formatPercent,
+  formatRoughSeconds,
+  formatWhole,
+  significant,
+} from '../../kernel/format.ts';
+import { isPoorMatch } from '../../measure/match.ts';
+import type {
+  ComparedDesign,
+  DesignComparison,
+  DesignFigures,
+  Latency,
+} from '../../studies/designs/result.ts';
+import { formatDollars } from '../bill.ts';
+
+type Built = ComparedDesign & { readonly figures: DesignFigures };
+
+const isBuilt = (design: ComparedDesign): design is Built => design.figures !== null;
+
+/** Says what was asked, such as `2,000 transactions/s, 80% reads, 200 GB, in us-east-1`. */
+export function questionText({ scenario, application, load, dataBytes, region }: DesignComparison) {
+  const reads = application ? [`${formatPercent(application.reads)} reads`] : [];
+  const parts = [`${formatWhole(load)} transactions/s`, ...reads, formatBytes(dataBytes)];
+  return `${scenario === null ? '' : `${scenario}: `}${parts.join(', ')}, in ${region}`;
+}
+
+/** Returns the answer in one or two sentences. */
+export function answerText(comparison: DesignComparison): string {
+  const { designs } = comparison;
+  if (isPoorMatch(comparison))
+    return 'The scenario matches its server too poorly for a choice; the figures are only a guide.';
+  const hasChecks = designs.some(({ checks }) => checks.length > 0);
+  const goal = hasChecks ? 'meets the requirements' : 'carries the load';
+  const fit = designs
+    .filter(isBuilt)
+    .filter(({ status }) => status === 'meets')
+    .sort((a, b) => (a.figures.monthly ?? Infinity) - (b.figures.monthly ?? Infinity));
+  const [cheapest] = fit;
+  if (cheapest === undefined) return `No design is known to be one that ${goal}.`;
+  const rank = fit.length > 1 ? 'is the cheapest design that' : 'is the only design that';
+  const lead = designs.length > 1 ? `${rank} ${goal}` : goal;
+  const first = `${cheapest.name} ${lead}, at ${monthly(cheapest)}; ${afterFailure(cheapest)}.`;
+  const recovers = ({ figures }: Built) => figures.recovery === 'by itself';
+  const safe = fit.find((each) => recovers(each) && !each.figures.lostCommits);
+  const better = safe ?? fit.find(recovers);
+  if (better === undefined || better === cheapest) return first;
+  const claim = safe ? 'recovers by itself and loses no commit' : 'recovers by itself';
+  const down = formatRoughSeconds(better.figures.downtime ?? 0);
+  return `${first} The cheapest that ${claim} is ${better.name}: ${monthly(better)}, ${down} down.`;
+}
+
+const monthly = ({ figures }: Built) => `${formatDollars(figures.monthly)} a month`;
+
+function afterFailure({ figures: { recovery, downtime, lostCommits } }: Built): string {
+  const down = {
+    'by itself': `is down for ${formatRoughSeconds(downtime ?? 0)}`,
+    'with its host': 'is down until that host returns',
+    never: 'does not recover',
+  }[recovery];
+  const loss = lostCommits ? ` and loses ${formatWhole(lostCommits)} commits` : '';
+  return `if its primary fails, it ${down}${loss}`;
+}
+
+/** Returns the header and one row for each design that could be built. */
+export function comparisonRows({ designs }: DesignComparison): string[][] {
+  const rows = designs
+    .filter(isBuilt)
+    .map(({ name, status, figures }) => [
+      status === 'meets' ? name : `${name} ${status === 'undecided' ? '?' : '✗'}`,
+      `${figures.servers} × ${figures.machine}`,
+      latencyText(figures.readLatency),
+      latencyText(figures.writeLatency),
+      figures.headroom === null ? '–' : `${significant(figures.headroom, 2)}×`,
+      downtimeText(figures),
+      figures.lostCommits === null ? '–' : formatWhole(figures.lostCommits),
+      formatDollars(figures.monthly),
+    ]);
+  const header = ['design', 'hardware', 'read ms', 'write ms', 'headroom', 'downtime'];
+  return [[...header, 'lost commits', 'a month'], ...rows];
+}
+
+export const TABLE_NOTE =
+  'Latency is the median and the 99th percentile of a transaction. Headroom is the multiple of ' +
+  'the load that fills the busiest resource.';
+
+function latencyText(latency: Latency | null): string {
+  const text = (seconds: number) => {
+    const milliseconds = 1000 * seconds;
+    return milliseconds < 10 ? milliseconds.toFixed(1) : formatWhole(milliseconds);
+  };
+  return latency === null ? '–' : `${text(latency.p50)} / ${text(latency.p99)}`;
+}
+
+function downtimeText({ downtime, recovery }: DesignFigures): string {
+  if (recovery === 'never') return 'no recovery';
+  return downtime === null ? '–' : formatRoughSeconds(downtime);
+}
+
+/** Returns why each design that does not meet everything does not. */
+export function reasonLines({ designs }: DesignComparison): string[] {
+  return designs.flatMap(({ name, status, reason }) => {
+    if (reason === null) return [];
+    return status === 'unavailable' ? `${name} is left out: ${reason}` : `${name}: ${reason}`;
+  });
+}
