@@ -32,7 +32,7 @@ export function renderComparisonHtml(
     title: 'Designs compared',
     facts: questionText(comparison),
     answer: answerText(comparison),
-    caveat: matchNotes([comparison]).join(' '),
+    caveat: matchNotes([{ ...comparison, variant: 'base' }]).join(' '),
     standing: designs.some(({ status }) => status === 'meets') ? 'held' : 'failed',
     sections: [
       ['Comparison', figures],
