@@ -21,8 +21,8 @@ import {
 } from '../../scenario/schema/values.ts';
 import type { Component, Driver, Site } from '../component.ts';
 import { checkPlacement, namesOf, resolveEach } from '../helpers.ts';
+import { replica } from '../wiring/replica.ts';
 import { generatedRoute } from './arbitrary.ts';
-import { replica } from './wiring/replica.ts';
 
 const readYourWrites = z.union([
   word('none', 'lsn'),
