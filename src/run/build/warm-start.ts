@@ -33,6 +33,8 @@ const UNRESOLVED = 0.02;
 const RARE = 0.005;
 /** A factor that ranks pages after all that the lasting load uses, but before unused ones. */
 const NEGLIGIBLE = 1e-9;
+/** A group needs no pilot if another runs each of its transactions this many times as often. */
+const DWARFING = 20;
 const REMEMBERED = 64;
 
 /** Returns the use of a server's pages; null if it is known to be even. */
@@ -53,6 +55,8 @@ const remembered = new WeakMap<object, Map<string, Pilot>>();
 /** Returns a function that runs the pilots when a server first needs them. */
 export function pageUseOf(scenario: Scenario, build: Build): PageUseOf {
   const { clients, transactions } = scenario.workload;
+  const all = [...clients.values()];
+  const groups = all.filter((group) => !all.some((other) => isDwarfedBy(group, other)));
   const known = new Map<boolean, { pilot: Pilot; weight: number }[]>();
   let scripts: ReadonlyMap<string, Script> | undefined;
   const start = (alone: Scenario) => {
@@ -60,7 +64,7 @@ export function pageUseOf(scenario: Scenario, build: Build): PageUseOf {
     return build(alone, SEED, scripts);
   };
   const measure = (isThorough: boolean) =>
-    [...clients.values()].flatMap((group) => {
+    groups.flatMap((group) => {
       const parts = partsOf(group.run).map((run) => ({
         share: weightOf(run) / weightOf(group.run),
         pilot: recall(aloneIn(scenario, { ...group, run }), isThorough, start),
@@ -88,6 +92,22 @@ export function pageUseOf(scenario: Scenario, build: Build): PageUseOf {
       })),
     );
   };
+}
+
+/** Whether another group sends the same transactions the same way so much more often. */
+function isDwarfedBy(group: ClientGroup, other: ClientGroup): boolean {
+  const { rate, count, think, run, connect } = group;
+  const most = rate ?? count / toSeconds(think ? distributionOf(think).mean : 0);
+  const rateOf = (transaction: string) => {
+    const own = other.run.filter((each) => each.transaction === transaction);
+    return ((other.rate ?? 0) * weightOf(own)) / weightOf(other.run);
+  };
+  return (
+    most > 0 &&
+    other.job === undefined &&
+    JSON.stringify(connect) === JSON.stringify(other.connect) &&
+    run.every(({ transaction }) => rateOf(transaction) >= DWARFING * most)
+  );
 }
 
 function weightOf(run: readonly WeightedTransaction[]): number {
