@@ -20,7 +20,7 @@ export interface SettingRow {
 /** Values that apply only to the session that read them, or to its role. */
 const OF_SESSION = ['client', 'session', 'user', 'database user'];
 /**
- * Values that nobody configured. The server computes those with the source `override`. The
+ * Values that were not configured. The server computes those with the source `override`. The
  * choices of initdb have one of these sources too, whatever their value.
  */
 const NOT_CONFIGURED = ['default', 'override'];

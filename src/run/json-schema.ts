@@ -31,7 +31,13 @@ export function scenarioJsonSchema(): Record<string, unknown> {
   const standard = JSON.stringify(schema, (key, value) =>
     key === 'valueKind' ? undefined : value,
   );
-  return { ...JSON.parse(standard), title: 'pgherd scenario' };
+  const { required, ...rest } = JSON.parse(standard);
+  return {
+    ...rest,
+    required: (required as string[]).filter((key) => key !== 'servers'),
+    anyOf: ['servers', 'design'].map((key) => ({ properties: { [key]: true }, required: [key] })),
+    title: 'pgherd scenario',
+  };
 }
 
 const [OLDEST, NEWEST] = [POSTGRES_VERSIONS[0], POSTGRES_VERSIONS.at(-1)];

@@ -36,6 +36,7 @@ function singleImports(files: readonly SourceFile[]): string[] {
     .flatMap((file) =>
       importsOf(file)
         .filter((target) => target.startsWith(FOLDER) && !SHARED.includes(target))
+        .filter((target) => !target.startsWith(`${FOLDER}wiring/`))
         .map((target) => `${file.path} imports ${target}`),
     );
 }

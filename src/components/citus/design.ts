@@ -1,4 +1,6 @@
 /** Citus as a design. */
+
+import { PGBENCH_COLUMNS } from '../../sql/script/pgbench/tables.ts';
 import { addPatroni, PATRONI_COMMENTS } from '../managers/patroni/designs.ts';
 import { SELF_MANAGED } from '../wiring/hosting.ts';
 import { addPrimaryRecord } from '../wiring/records.ts';
@@ -8,13 +10,6 @@ import type { Wiring } from '../wiring/wiring.ts';
 
 const WORKERS = 2;
 const DEFAULT_CONNECTIONS = 100;
-export const PGBENCH_COLUMNS = {
-  pgbench_accounts: 'aid',
-  pgbench_history: 'aid',
-  pgbench_branches: 'bid',
-  pgbench_tellers: 'tid',
-};
-
 /** Makes the primary the coordinator of `count` workers like it, and returns their group. */
 export function addWorkers(wiring: Wiring, count: number): string {
   const { values, primary, servers } = wiring;

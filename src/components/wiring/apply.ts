@@ -21,8 +21,8 @@ export function wiringOf(values: Values): Wiring {
 }
 
 /**
- * Changes `values`, and returns the notes for the user. `equip` gives the lone primary its hardware;
- * by default, that nearest to what it has. Throws `CannotWire`.
+ * Changes `values`, and returns the notes for the user. `equip` gives the lone primary its
+ * hardware; by default, that nearest to what it has. Throws `CannotWire`.
  */
 export function applyDesign(
   values: Values,

@@ -4,7 +4,7 @@ import type { Path } from '../../scenario/problem.ts';
 import { applyDesign, topologySections } from './apply.ts';
 import { type DesignName, parseDesign, RULES } from './catalog.ts';
 import { CannotWire } from './rules.ts';
-import { mapAt, type Values } from './values.ts';
+import type { Values } from './values.ts';
 
 const AT = ['design'];
 
@@ -30,8 +30,8 @@ export function expandDesign(expansion: Expansion): void {
   }
   for (const { path, value, isOptional } of overrides) {
     if (isOptional && valueAt(values, path.slice(0, -1)) === undefined) continue;
-    const owner = mapAt(values, ...path.slice(0, -1).map(String));
-    owner[path.at(-1)!] = value;
+    if (isEmptyMap(value) && valueAt(values, path) !== undefined) continue;
+    put(values, path, value);
   }
   if (isFilesOwn && parsed.design) warnOfReplaced(expansion, before);
   const origin = expansion.originAt(AT);
@@ -75,8 +75,12 @@ function overridesOf(expansion: Expansion, { design }: DesignName, isFilesOwn: b
 
 /** Returns the paths of all values that are not maps with keys. A `connect` is one value. */
 function leavesOf(value: unknown, path: Path): Path[] {
-  if (!isMap(value) || Object.keys(value).length === 0 || path.at(-1) === 'connect') return [path];
+  if (!isMap(value) || isEmptyMap(value) || path.at(-1) === 'connect') return [path];
   return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
+}
+
+function isEmptyMap(value: unknown): boolean {
+  return isMap(value) && Object.keys(value).length === 0;
 }
 
 /** Removes the part of an override that the file's own topology lacks, as it may be incomplete. */
@@ -110,6 +114,17 @@ function firstMalformed(values: Readonly<Values>): Path | undefined {
     ...entries.filter(([section]) => section === 'servers').map((path) => [...path, 'postgresql']),
   ];
   return maps.find((path) => valueAt(values, path) !== undefined && !isMap(valueAt(values, path)));
+}
+
+/** Sets a value, and makes a map of everything above it that is not a map or a list. */
+function put(owner: Values, [key, ...rest]: Path, value: unknown): void {
+  const inner = Object.hasOwn(owner, key!) ? owner[key!] : null;
+  if (rest.length === 0) owner[key!] = value;
+  else if (typeof inner === 'object' && inner !== null) put(inner as Values, rest, value);
+  else {
+    owner[key!] = {};
+    put(owner[key!] as Values, rest, value);
+  }
 }
 
 function valueAt(root: unknown, path: Path): unknown {

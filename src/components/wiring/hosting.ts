@@ -37,7 +37,7 @@ export function instancesOnSale(hosting: Hosting, region: string): Instance[] {
   return all.sort((a, b) => a.hourlyPrice - b.hourlyPrice);
 }
 
-/** Returns the cheapest type with at least this shape that is not burstable, or else the largest. */
+/** Returns the cheapest type of at least this shape that is not burstable, or the largest. */
 export function instanceFor(hosting: Hosting, region: string, shape: Shape): Instance {
   const all = instancesOnSale(hosting, region).filter(({ cpuCredits }) => !cpuCredits);
   const fits = (each: Instance) =>

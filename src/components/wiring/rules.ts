@@ -15,7 +15,7 @@ export interface WiringRules {
   readonly outlastsDesign?: true;
   /** Set if the section's entries have hosts that inherit the only entry of `hardware`. */
   readonly hasHosts?: true;
-  /** Set if the section's entries are part of the application, so that no pooler can precede them. */
+  /** Set if the section's entries are part of the application, so that a pooler follows them. */
   readonly isInApplication?: true;
   /** The keys of each entry that name where it sends writes and reads. */
   readonly passesOn?: { readonly writes: string; readonly reads?: string };
@@ -90,7 +90,7 @@ export interface Hosting {
   readonly sizesBuffers?: true;
   /** Set if a server may be any machine, also one that is not a cloud instance. */
   readonly isSelfManaged?: true;
-  /** A second tariff, which a bill of the usual one (the metrics `cost.*`) may show to be cheaper. */
+  /** A second tariff, which the metrics `cost.*` of the usual one may show to be cheaper. */
   readonly tariff?: { isCheaper(cost: Reading): boolean; choose(wiring: Wiring): void };
 }
 

@@ -225,7 +225,7 @@ export class Wiring {
     owner[key] = Array.isArray(given) && key !== 'connect' ? [target] : target;
   }
 
-  /** Makes all clients give up on a host that has gone silent, unless they have their own limits. */
+  /** Makes all clients give up on a silent host, unless they have their own limits. */
   addClientTimeouts(): void {
     for (const group of this.clients)
       for (const [key, value] of Object.entries(CLIENT_TIMEOUTS)) group[key] ??= value;

@@ -53,5 +53,6 @@ function designMarkup(design: ComparedDesign, scenario: Scenario | undefined): M
 ${formatDollars(monthly)} a month. The busiest resource is ${busiest ?? 'none'}.</p>
 ${scenario ? scrolling(topologySvg(topologyOf(scenario))) : null}
 ${table(billTable(bill, monthly))}
-<details><summary>Scenario</summary>${scrolling(html`<pre>${savedDesignText(design)}</pre>`)}</details>`;
+<details><summary>Scenario</summary>
+${scrolling(html`<pre>${savedDesignText(design)}</pre>`)}</details>`;
 }

@@ -5,6 +5,8 @@ import { type DesignName, parseDesign, summaryOf } from '../../components/wiring
 import type { Values } from '../../components/wiring/values.ts';
 import type { ComparedDesign } from '../../studies/designs/result.ts';
 import { escapeControls } from '../control-characters.ts';
+import { sentence } from '../reference/listing.ts';
+import { wrap } from '../terminal/style.ts';
 
 /** The first words of a saved design, by which a later comparison knows that it may replace it. */
 export const SAVED_HEADER = '# Written by `pgherd compare --designs`';
@@ -26,7 +28,7 @@ export function designStarter(name: string, design: string): string {
   const run = { 'select-only': 4, 'simple-update': 1 };
   const values: Values = {
     name,
-    title: summaryOf(parts),
+    title: `The design ${design}`,
     duration: '4min',
     warmup: '10s',
     workload: { pgbench: { scale: 10 }, clients: { app: { count: 8, rate: '50/s', run } } },
@@ -37,16 +39,22 @@ export function designStarter(name: string, design: string): string {
   values['faults'] = [{ at: '30s', power_off: 'pg1', ...(!isAutomatic && { for: '2min' }) }];
   const other = design === 'aurora' ? 'patroni' : 'aurora';
   values['variants'] = { [other]: { design: other } };
-  return commented(values, { ...STARTER_COMMENTS, ...commentsOf(parts) });
+  return (
+    header(summaryOf(parts)) + commented(values, { ...STARTER_COMMENTS, ...commentsOf(parts) })
+  );
 }
 
 /** Returns the file of a design that a comparison has sized and run. */
-export function savedDesignText({ name, scenario }: ComparedDesign): string {
-  const header = [
-    `${SAVED_HEADER} for ${escapeControls(name)}.`,
-    '# The base is the short run that gave its latency and cost, and the variant gave its downtime.',
-  ];
-  return `${header.join('\n')}\n${commented(scenario!, commentsOf(partsOf(name)))}`;
+export function savedDesignText({ name, summary, scenario }: ComparedDesign): string {
+  const runs = 'the base is the run that gave its latency and cost, and the variant its downtime';
+  const top = `${SAVED_HEADER} for ${escapeControls(name)}.\n${header(summary)}${header(runs)}`;
+  return top + commented(scenario!, commentsOf(partsOf(name)));
+}
+
+function header(fragment: string): string {
+  return wrap(sentence(fragment), WIDTH - 2)
+    .map((line) => `# ${line}\n`)
+    .join('');
 }
 
 function partsOf(name: string): DesignName {

@@ -13,7 +13,6 @@ import type {
   DesignFigures,
   Latency,
 } from '../../studies/designs/result.ts';
-import { formatDollars } from '../bill.ts';
 
 type Built = ComparedDesign & { readonly figures: DesignFigures };
 
@@ -51,7 +50,10 @@ export function answerText(comparison: DesignComparison): string {
   return `${first} The cheapest that ${claim} is ${better.name}: ${monthly(better)}, ${down} down.`;
 }
 
-const monthly = ({ figures }: Built) => `${formatDollars(figures.monthly)} a month`;
+const dollars = (amount: number | null) =>
+  amount === null ? 'unknown' : `$${formatWhole(amount)}`;
+
+const monthly = ({ figures }: Built) => `${dollars(figures.monthly)} a month`;
 
 function afterFailure({ figures: { recovery, downtime, lostCommits } }: Built): string {
   const down = {
@@ -75,7 +77,7 @@ export function comparisonRows({ designs }: DesignComparison): string[][] {
       figures.headroom === null ? '–' : `${significant(figures.headroom, 2)}×`,
       downtimeText(figures),
       figures.lostCommits === null ? '–' : formatWhole(figures.lostCommits),
-      formatDollars(figures.monthly),
+      dollars(figures.monthly),
     ]);
   const header = ['design', 'hardware', 'read ms', 'write ms', 'headroom', 'downtime'];
   return [[...header, 'lost commits', 'a month'], ...rows];

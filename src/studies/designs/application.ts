@@ -34,7 +34,8 @@ const BYTES_PER_CUSTOMER = 20_150;
 const LONGEST_SECONDS = 0.02;
 const FEWEST_SESSIONS = 10;
 
-const SCHEMA = `CREATE TABLE customers (id bigint PRIMARY KEY, email text, address text, last_order_at timestamptz);
+const SCHEMA = `CREATE TABLE customers (id bigint PRIMARY KEY, email text, address text,
+  last_order_at timestamptz);
 CREATE TABLE products (id int PRIMARY KEY, name text, price numeric, description text);
 CREATE TABLE orders (customer_id bigint, id bigint, status text, total numeric, details text,
   PRIMARY KEY (customer_id, id));
@@ -65,7 +66,8 @@ const WRITES = {
 BEGIN;
 SELECT last_order_at FROM customers WHERE id = :customer;
 INSERT INTO orders VALUES (:customer, :order, 'new', 30, repeat('x', 300));
-INSERT INTO order_lines VALUES (:customer, :order, 1, :product, 10), (:customer, :order, 2, :product, 20);
+INSERT INTO order_lines VALUES (:customer, :order, 1, :product, 10),
+  (:customer, :order, 2, :product, 20);
 UPDATE customers SET last_order_at = now() WHERE id = :customer;
 COMMIT;
 `,

@@ -32,7 +32,7 @@ export function comparedDesign(
     ...verdictOf(best, checks),
     figures,
     checks,
-    scenario: scenarioOf(named, best, failure, seed),
+    scenario: scenarioOf(named.name, best, failure, seed),
   };
 }
 
@@ -109,12 +109,7 @@ function failureFigures({
 }
 
 /** `slo` would apply to both runs, so each check goes to the `expect` of the run that judges it. */
-function scenarioOf(
-  { name, summary }: Pick<ComparedDesign, 'name' | 'summary'>,
-  { trials }: Attempt,
-  failure: Trial,
-  seed: number,
-): Values {
+function scenarioOf(name: string, { trials }: Attempt, failure: Trial, seed: number): Values {
   const { run } = trials[0]!;
   const { name: _, slo: __, ...values } = copyOf(run);
   const expectIn = (scope: string) => {
@@ -124,7 +119,7 @@ function scenarioOf(
   const set = Object.fromEntries(differences(run.values, failure.run.values, []));
   return {
     name: name.replaceAll('+', '-'),
-    title: summary,
+    title: `The design ${name}`,
     ...values,
     seed,
     ...expectIn('window'),

@@ -1,8 +1,8 @@
 /** Guesses which tables Citus should distribute, and by which columns. */
 
-import { PGBENCH_COLUMNS } from '../../components/citus/design.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { type CatalogForeignKey, tableName } from '../../sql/compile/tables/catalog.ts';
+import { PGBENCH_COLUMNS } from '../../sql/script/pgbench/tables.ts';
 import { allowedKeys, byWeight, quoted, type TableUse, tableUses } from './table-use.ts';
 
 export interface Distribution {

@@ -69,3 +69,11 @@ export function tableOf(name: Token): SqlTable {
   const names = TABLES.map(({ relation }) => relation.name);
   throw new Refusal(name, `is not a table; expected one of ${names.join(', ')}`, names);
 }
+
+/** The columns by which pgbench's tables are usually sharded. */
+export const PGBENCH_COLUMNS = {
+  pgbench_accounts: 'aid',
+  pgbench_history: 'aid',
+  pgbench_branches: 'bid',
+  pgbench_tellers: 'tid',
+};

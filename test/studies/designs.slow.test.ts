@@ -1,0 +1,71 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { compareDesigns, loadScenario, localSimulator, simulate } from '../../src/index.ts';
+import { PGHERD } from '../helpers/program.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'pgherd-designs-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const env = { ...process.env, XDG_CACHE_HOME: folder };
+const pgherd = (...words) =>
+  spawnSync(process.execPath, [PGHERD, ...words], { cwd: folder, env, encoding: 'utf8' });
+
+const SHOP = `
+duration: 5s
+servers: {main: {}}
+workload:
+  pgbench: {scale: 2}
+  clients:
+    app: {count: 8, rate: 100/s, run: {select-only: 1, simple-update: 1}}
+slo: [commits.lost == 0]
+`;
+
+test('the figures are those of its saved scenario, and the checks decide', async () => {
+  const designs = ['patroni', 'patroni-sync'];
+  const found = await compareDesigns(loadScenario(SHOP).runs[0], localSimulator(), { designs });
+  expect(found.designs.map(({ status }) => status)).toEqual(['misses', 'meets']);
+  const [loose, strict] = found.designs.map(({ figures }) => figures);
+  // One second of writes at 50 a second, give or take three standard deviations.
+  expect(Math.abs(loose.lostCommits - 50)).toBeLessThan(22);
+  expect(strict.writeLatency.p50).toBeGreaterThan(loose.writeLatency.p50);
+  const { runs } = loadScenario(JSON.stringify(found.designs[0].scenario));
+  const [base, failure] = runs.map((run) => simulate(run).metrics);
+  expect([base['latency.write.p99'], base['cost.monthly']]).toEqual([
+    loose.writeLatency.p99,
+    loose.monthly,
+  ]);
+  expect([failure['outage.write'], failure['commits.lost']]).toEqual([
+    loose.downtime,
+    loose.lostCommits,
+  ]);
+});
+
+test('the command needs no file, and its application has the size that was asked for', () => {
+  const question = ['--designs', 'single', '--load', '20/s', '--data', '3GB'];
+  const outputs = ['--save', 'out', '--json', 'all.json', '--html', 'all.html'];
+  const { status, stdout } = pgherd('compare', ...question, ...outputs);
+  expect([status, stdout.split('\n').length < 40]).toEqual([0, true]);
+  expect(readFileSync(join(folder, 'all.html'), 'utf8')).toContain('<svg');
+  const [{ figures }] = JSON.parse(readFileSync(join(folder, 'all.json'), 'utf8')).designs;
+  expect(figures.recovery).toBe('with its host');
+  const saved = pgherd('run', 'out/single.yaml', '--base-only', '--json', '-');
+  const [{ metrics }] = JSON.parse(saved.stdout).runs;
+  expect(metrics['cost.monthly']).toBe(figures.monthly);
+  const sizes = Object.entries(metrics).filter(([name]) => /tables\..*bytes\.max$/.test(name));
+  const bytes = sizes.reduce((sum, [, value]) => sum + value, 0);
+  expect(bytes / (3 * 1024 ** 3)).toBeCloseTo(1, 1);
+});
+
+test.each([
+  [['--designs', 'single', '--load', 'fast'], /such as 2000\/s/],
+  [['--designs', 'auroa'], /did you mean aurora/],
+  [['--load', '5/s'], /needs --designs/],
+  [['shop.yaml', '--designs', 'single', '--data', '5GB'], /has its own workload/],
+])('bad input %j gets an example or the fix', (words, message) => {
+  writeFileSync(join(folder, 'shop.yaml'), SHOP);
+  const { status, stderr } = pgherd('compare', ...words);
+  expect([status, stderr]).toEqual([2, expect.stringMatching(message)]);
+});
