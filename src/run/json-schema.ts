@@ -35,7 +35,8 @@ export function scenarioJsonSchema(): Record<string, unknown> {
   return {
     ...rest,
     required: (required as string[]).filter((key) => key !== 'servers'),
-    anyOf: ['servers', 'design'].map((key) => ({ properties: { [key]: true }, required: [key] })),
+    if: { required: ['design'] },
+    else: { required: ['servers'] },
     title: 'pgherd scenario',
   };
 }

@@ -11,23 +11,27 @@ const AT = ['design'];
 export function expandDesign(expansion: Expansion): void {
   const given = expansion.get(AT);
   if (typeof given !== 'string' || expansion.problems.length > 0) return;
+  const malformed = firstMalformed(expansion.value);
+  try {
+    if (malformed) expansion.problem(malformed, 'must be a map');
+    else expand(expansion, given);
+  } catch (thrown) {
+    if (!(thrown instanceof CannotWire)) throw thrown;
+    expansion.problem(AT, thrown.message);
+  }
+}
+
+function expand(expansion: Expansion, given: string): void {
   const written = expansion.written['design'];
   const isAdded = given.startsWith('+') && typeof written === 'string' && expansion.isChanged(AT);
   const parsed = parseDesign(isAdded ? written + given : given);
-  if (!parsed.ok) return expansion.problem(AT, parsed.why);
-  const malformed = firstMalformed(expansion.value);
-  if (malformed) return expansion.problem(malformed, 'must be a map');
+  if (!parsed.ok) throw new CannotWire(parsed.why);
   const { design: _, ...values } = JSON.parse(JSON.stringify(expansion.value)) as Values;
   const isFilesOwn = isAdded || !expansion.isChanged(AT);
   const overrides = overridesOf(expansion, parsed, isFilesOwn);
   for (const { path } of overrides) withdraw(values, path, expansion);
   const before = JSON.parse(JSON.stringify(values)) as Values;
-  try {
-    for (const note of applyDesign(values, parsed)) expansion.warning('adjusted-value', AT, note);
-  } catch (thrown) {
-    if (!(thrown instanceof CannotWire)) throw thrown;
-    return expansion.problem(AT, thrown.message);
-  }
+  for (const note of applyDesign(values, parsed)) expansion.warning('adjusted-value', AT, note);
   for (const { path, value, isOptional } of overrides) {
     if (isOptional && valueAt(values, path.slice(0, -1)) === undefined) continue;
     if (isEmptyMap(value) && valueAt(values, path) !== undefined) continue;
