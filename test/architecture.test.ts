@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { SECTIONS } from '../src/components/catalog.ts';
 import {
   folderOf,
   importCycles,
@@ -15,6 +16,25 @@ import { ROOT, sourceFile, sourceFiles } from './helpers/source.ts';
 
 const SOURCES = sourceFiles('src');
 
+/** Sections that are also ordinary words. They count only as a key of a scenario's values. */
+const ORDINARY = ['cache', 'shards', 'prices', 'routing'];
+
+/** Returns the components' sections that the code names. An instance's provider is hardware. */
+function sectionsNamedIn(files) {
+  return files.flatMap(({ path, uncommented }) => {
+    const code = uncommented.replace(/from '[^']+'|provider [!=]== '\w+'/g, '');
+    const isNamed = (name) =>
+      new RegExp(
+        ORDINARY.includes(name)
+          ? `'${name}' in |values(\\[|, )'${name}'|['\`]${name}\\.`
+          : `\\b${name}\\b`,
+      ).test(code);
+    return Object.keys(SECTIONS)
+      .filter(isNamed)
+      .map((name) => `${path}: ${name}`);
+  });
+}
+
 describe('import rules', () => {
   test('a folder imports only from those before it', () => {
     expect(upwardImports(SOURCES)).toEqual([]);
@@ -24,6 +44,10 @@ describe('import rules', () => {
 
   test('the studies, and all that they use, run without Node', () => {
     expect(nodeImports(SOURCES)).toEqual([]);
+  });
+
+  test('the studies name no component', () => {
+    expect(sectionsNamedIn(SOURCES.filter(({ path }) => folderOf(path) === 'studies'))).toEqual([]);
   });
 
   test('no import cycle outside postgres/ has more than 30 files', () => {
@@ -80,6 +104,13 @@ describe('the rules find what they look for', () => {
       sourceFile('src/sql/planner/a.ts', "import 'node:fs';"),
     ];
     expect(nodeImports(files)).toHaveLength(3);
+  });
+
+  test('the name of a component, but not in a comment', () => {
+    const text = "if ('neon' in values) mapAt(values, 'routing', scenario.citus); // patroni";
+    expect(sectionsNamedIn([sourceFile('a.ts', text)])).toEqual(
+      ['routing', 'citus', 'neon'].map((name) => `a.ts: ${name}`),
+    );
   });
 
   test('a cycle, without the files that only lead to it', () => {

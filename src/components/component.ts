@@ -87,6 +87,8 @@ export interface Component<
   recoveryDelays?(scenario: Scenario): Delay[];
   /** The commands, such as `SHOW POOLS`, that `pgherd at` passes to `Built.views`. */
   readonly views?: readonly { readonly name: string; readonly doc: string }[];
+  /** Names the state that a scaled-down twin of the scenario would lose; null if there is none. */
+  unscaledState?(scenario: Scenario): string | null;
   /** The designs and additions that it offers, and how wiring treats its section. */
   readonly wiring?: WiringRules;
   /** Adds the component to the scenarios that property-based tests generate. */

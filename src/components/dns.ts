@@ -68,7 +68,11 @@ export const dns: Component<
   { readonly dns: ReadonlyMap<string, DnsSpec> },
   { readonly kind: 'dns'; readonly name: string }
 > = {
-  wiring: { section: 'dns', isForReads: (name, records) => 'readers' in Object(records[name]) },
+  wiring: {
+    section: 'dns',
+    purchase: 'a DNS record that follows the primary, with a TTL of 5 s',
+    isForReads: (name, records) => 'readers' in Object(records[name]),
+  },
   sections,
   links: (scenario) =>
     [...scenario.dns].flatMap(([name, { readers }]) =>

@@ -1,4 +1,5 @@
 /** Odyssey: a pooler whose worker threads share its pools. */
+
 import { LINUX_SOCKET, type SocketOptions } from '../hardware/tcp.ts';
 import { MILLISECOND, NEVER, SECOND } from '../kernel/time.ts';
 import { odysseyFamily } from '../measure/metrics/routing/poolers.ts';
@@ -30,6 +31,7 @@ import {
   sidecarFreeHosts,
   zeroIsUnlimited,
 } from './poolers.ts';
+import { entriesAt } from './wiring/values.ts';
 
 const DESCRIPTIONS: Descriptions = {
   workers: 'the worker threads, which share the pools',
@@ -113,6 +115,12 @@ export const odyssey: Component<
     hasHosts: true,
     passesOn: { writes: 'server' },
     isPooled: () => true,
+    poolSizeKey: 'pool_size',
+    pools: (_, entries) =>
+      entriesAt(entries).map(([name, { pool_size: size = 0 }]) => ({
+        size: Number(size),
+        text: `Odyssey ${name}, pool_size = ${size}`,
+      })),
   },
   sections,
   drawnAs: 'pooler',

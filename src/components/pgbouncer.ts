@@ -78,6 +78,13 @@ export const pgbouncer: Component<
     passesOn: { writes: 'server' },
     isPooled: () => true,
     addPooler,
+    poolSizeKey: 'default_pool_size',
+    pools: (scenario) =>
+      [...scenario.pgbouncer.values()].map(({ name, settings }) => {
+        const { pool_mode: mode, default_pool_size: size } = settings;
+        const text = `PgBouncer ${name} in ${mode} mode, default_pool_size = ${size}`;
+        return { size: Number(size), text };
+      }),
   },
   sections,
   drawnAs: 'pooler',

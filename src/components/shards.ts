@@ -25,6 +25,7 @@ export const shards: Component<
 > = {
   wiring: { section: 'shards', isInApplication: true, defaultTarget: () => 'shards.router' },
   sections,
+  unscaledState: (scenario) => (scenario.shards ? 'sharded tables' : null),
   links: ({ shards: spec }) => {
     if (spec === null) return [];
     const to = spec.nodes.filter((node) => !spec.connect.has(node));

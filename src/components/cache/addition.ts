@@ -1,14 +1,17 @@
 /** A cache as an addition to any topology. */
+
 import { GIB } from '../../hardware/sizes.ts';
 import { addSmallHost } from '../wiring/hosting.ts';
 import { type Addition, CannotWire } from '../wiring/rules.ts';
+import { entriesAt } from '../wiring/values.ts';
 
 export const addition: Addition = {
   name: 'cache',
   summary: 'a cache for rows that are read by their key',
   comments: { cache: 'The application reads rows from the cache first, and deletes changed ones.' },
   add(wiring) {
-    if ('cache' in wiring.values) throw new CannotWire('+cache: there is a cache already');
+    if (entriesAt(wiring.values, 'cache').length > 0)
+      throw new CannotWire('+cache: there is a cache already');
     wiring.addEntry('cache', 'rows', {
       zone: wiring.zone,
       hardware: addSmallHost(wiring, 'cache', 8 * GIB),

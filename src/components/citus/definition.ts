@@ -18,6 +18,7 @@ import { sections } from './section.ts';
 export const citus: Component<typeof sections, { readonly citus: CitusSpec | null }> = {
   wiring,
   sections,
+  unscaledState: (scenario) => (scenario.citus ? 'sharded tables' : null),
   links: ({ citus: spec }) =>
     spec ? [{ kind: 'shard', from: spec.coordinator, to: spec.workers }] : [],
   page: 'topology.md',

@@ -14,7 +14,8 @@ const DEFAULT_CONNECTIONS = 100;
 export function addWorkers(wiring: Wiring, count: number): string {
   const { values, primary, servers } = wiring;
   const workers = wiring.freeHostName('worker');
-  servers[workers] = { ...structuredClone(mapAt(servers, primary)), replicas: count };
+  const { host: _, ...own } = structuredClone(mapAt(servers, primary));
+  servers[workers] = { zone: wiring.zone, ...wiring.serverLike(primary), ...own, replicas: count };
   const settings = mapAt(values, 'postgresql');
   settings['max_prepared_transactions'] ||= settings['max_connections'] ?? DEFAULT_CONNECTIONS;
   values['citus'] = { coordinator: primary, workers: [workers] };
@@ -44,4 +45,4 @@ const design: Design = {
   },
 };
 
-export const wiring: WiringRules = { section: 'citus', designs: [design] };
+export const wiring: WiringRules = { section: 'citus', designs: [design], addWorkers };

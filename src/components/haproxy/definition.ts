@@ -62,6 +62,7 @@ export const haproxy: Component<
 > = {
   wiring: {
     section: 'haproxy',
+    follows: 'patroni',
     defaultTarget: () => 'haproxy.primary',
     isForReads: (name) => name === 'replica',
     readEndpoint: 'haproxy.replica',

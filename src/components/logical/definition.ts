@@ -22,6 +22,7 @@ export const logical: Component<
   { readonly logical: ReadonlyMap<string, LogicalSpec> }
 > = {
   sections,
+  unscaledState: (scenario) => (scenario.logical.size > 0 ? 'logical replication' : null),
   links: (scenario) =>
     [...scenario.logical.values()].map(({ publisher, subscribers }) => ({
       kind: 'logical',

@@ -3,7 +3,7 @@ import type { Instance } from '../../hardware/presets/instances.ts';
 import { IO_OPTIMIZED_OVER_STANDARD } from '../../hardware/presets/prices.ts';
 import { addPrimaryRecord, addReaderRecord } from '../wiring/records.ts';
 import type { Design, Endpoints, Hosting, WiringRules } from '../wiring/rules.ts';
-import { mapAt } from '../wiring/values.ts';
+import { mapAt, remove } from '../wiring/values.ts';
 import type { Wiring } from '../wiring/wiring.ts';
 
 export const AURORA_CLASSES = /^(?:db\.)?(?:[rx]\d|t\dg?\.(?:medium|large)$)/;
@@ -14,12 +14,25 @@ const IO_OPTIMIZED_STORAGE = 2.25;
 const isClass = ({ provider }: Instance) => provider === 'rds';
 
 const RDS: Hosting = {
+  kind: 'rds',
   name: 'RDS',
   cloud: 'aws',
   series: () => ['db.t4g.small', 'db.t4g.medium', 'db.t4g.large', 'db.m7g.*', 'db.r7g.*'],
   sells: isClass,
   hasVolume: true,
   sizesBuffers: true,
+  classPrefix: 'db.',
+  hosts: ({ instance }, manager) => (manager ? manager === 'rds' : instance?.provider === 'rds'),
+  manage(wiring, standbys, before) {
+    const { values } = wiring;
+    if (standbys === 0) return remove(values, 'rds');
+    const own = 'rds' in values ? (isCluster(wiring) ? 2 : 1) : null;
+    const section = mapAt(values, 'rds');
+    if (standbys !== before) remove(section, 'read_replicas');
+    // Standbys beyond those of the deployment are read replicas.
+    const staysAsItIs = own !== null && standbys >= own && (before > own || standbys > 2);
+    if (!staysAsItIs) section['deployment'] = standbys === 2 ? 'cluster' : 'instance';
+  },
 };
 
 const RDS_CLUSTER: Hosting = {
@@ -30,11 +43,17 @@ const RDS_CLUSTER: Hosting = {
 };
 
 const AURORA: Hosting = {
+  kind: 'aurora',
   name: 'Aurora',
   cloud: 'aws',
   series: RDS.series,
   sells: (instance) => isClass(instance) && AURORA_CLASSES.test(instance.name),
   sizesBuffers: true,
+  classPrefix: 'db.',
+  isTooFastAtSaturation: true,
+  manage({ values }) {
+    values['aurora'] ??= {};
+  },
   tariff: {
     isCheaper: (cost) =>
       cost.total('io_requests') >
@@ -105,6 +124,9 @@ const isCluster = ({ values }: Wiring) => mapAt(values, 'rds')['deployment'] ===
 export const rdsWiring: WiringRules = {
   section: 'rds',
   designs: [singleZone, multiAz, cluster],
+  hasMirror: ({ deployment }) => deployment !== 'cluster',
+  idleStandby: ({ deployment, read_replicas: replicas }, standbys) =>
+    standbys.find((name) => deployment !== 'cluster' && ![replicas].flat().includes(name)),
   readers: (wiring) => (isCluster(wiring) ? Object.keys(wiring.servers) : []),
   prepareReplica(wiring, name) {
     const section = mapAt(wiring.values, 'rds');

@@ -48,6 +48,7 @@ export interface OnCallSpec extends HaManagerNeeds {
 
 export const onCall: Manager<typeof sections, OnCallSpec> = {
   name: 'on_call',
+  wiring: { section: 'on_call', leavesStandbyNames: true },
   sections,
   resolve: resolveOnCall,
   clustersObjection: () => null,

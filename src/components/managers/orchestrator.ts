@@ -92,6 +92,7 @@ export interface OrchestratorSpec extends HaManagerNeeds {
 
 export const orchestrator: Manager<typeof sections, OrchestratorSpec> = {
   name: 'orchestrator',
+  wiring: { section: 'orchestrator', leavesStandbyNames: true },
   sections,
   switchesOver: true,
   clustersObjection: () => null,

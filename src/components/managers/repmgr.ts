@@ -95,6 +95,7 @@ export interface RepmgrNodeSettings {
 
 export const repmgr: Manager<typeof sections, RepmgrSpec> = {
   name: 'repmgr',
+  wiring: { section: 'repmgr', leavesStandbyNames: true },
   sections,
   agent: 'repmgrd',
   switchesOver: true,

@@ -1,5 +1,7 @@
 /** Neon as a design. */
+
 import { GIB } from '../../hardware/sizes.ts';
+import { SECOND } from '../../kernel/time.ts';
 import type { Design, WiringRules } from '../wiring/rules.ts';
 import { mapAt } from '../wiring/values.ts';
 import { MOST_UNITS, POOLED } from './section.ts';
@@ -8,10 +10,16 @@ const design: Design = {
   name: 'neon',
   summary: 'one Neon compute of a fixed size, on storage in three zones',
   hosting: {
+    kind: 'neon',
     name: 'Neon',
     series: () => ['m7g.*'],
     sells: ({ vcpus, memoryBytes }) => memoryBytes === 4 * GIB * vcpus && vcpus <= MOST_UNITS,
     sellsShapes: true,
+    replacesHostAfter: 10 * SECOND,
+    isTooFastAtSaturation: true,
+    manage({ servers, primary }) {
+      mapAt(servers, primary)['storage'] ??= { kind: 'neon' };
+    },
   },
   comments: { neon: "Neon's proxy. A failed compute is started again on another host." },
   wire(wiring) {
@@ -28,6 +36,7 @@ export const wiring: WiringRules = {
   section: 'neon',
   designs: [design],
   recoversPrimary: true,
+  autoscales: true,
   isPooled: (name) => name.endsWith(POOLED),
   pooledEndpoint: (name) => `neon.${name}${POOLED}`,
 };

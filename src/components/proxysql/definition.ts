@@ -26,6 +26,8 @@ export const proxysql: Component<
     section: 'proxysql',
     passesOn: { writes: 'writes', reads: 'reads' },
     isPooled: () => true,
+    addPoolingRoute: (wiring, route, max_connections) =>
+      wiring.addEntry('proxysql', 'split', { zone: wiring.zone, ...route, max_connections }),
   },
   sections,
   links: (scenario) =>

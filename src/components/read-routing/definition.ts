@@ -21,7 +21,7 @@ import {
 } from '../../scenario/schema/values.ts';
 import type { Component, Driver, Site } from '../component.ts';
 import { checkPlacement, namesOf, resolveEach } from '../helpers.ts';
-import { replica } from '../wiring/replica.ts';
+import { addRoute, replica } from '../wiring/replica.ts';
 import { generatedRoute } from './arbitrary.ts';
 
 const readYourWrites = z.union([
@@ -86,6 +86,8 @@ export const readRouting: Component<
   wiring: {
     section: 'routing',
     additions: [replica],
+    addRoute,
+    purchase: 'read-only transactions spread over all readable servers',
     isInApplication: true,
     passesOn: { writes: 'writes', reads: 'reads' },
   },

@@ -2,8 +2,9 @@
 import { nearest } from '../../scenario/suggest.ts';
 import { COMPONENTS } from '../catalog.ts';
 import { MANAGERS } from '../managers/catalog.ts';
-import type { Addition, Design, WiringRules } from './rules.ts';
+import type { Addition, Design, Hosting, WiringRules } from './rules.ts';
 import { single } from './single.ts';
+import type { Values } from './values.ts';
 
 export const RULES: readonly WiringRules[] = [
   ...MANAGERS.map(({ name, wiring }): WiringRules => {
@@ -13,6 +14,25 @@ export const RULES: readonly WiringRules[] = [
 ];
 
 export const DESIGNS: readonly Design[] = [single, ...RULES.flatMap((each) => each.designs ?? [])];
+
+/** The first hosting of each kind, the self-managed one first. */
+export const HOSTINGS: readonly Hosting[] = DESIGNS.map(({ hosting }) => hosting).filter(
+  ({ kind }, index, all) => all.findIndex((each) => each.kind === kind) === index,
+);
+
+export function hostingOf(kind: string): Hosting {
+  return HOSTINGS.find((each) => each.kind === kind)!;
+}
+
+/** Returns the rules of the sections that a scenario has. */
+export function rulesIn(values: Values): WiringRules[] {
+  return RULES.filter(({ section }) => section in values);
+}
+
+/** Whether the size of a scenario's servers changes with the load. */
+export function autoscales(values: Values): boolean {
+  return rulesIn(values).some((each) => each.autoscales);
+}
 
 /** Servers come before the poolers that stand in front of them. */
 export const ADDITIONS: readonly Addition[] = RULES.flatMap((each) => each.additions ?? []).sort(

@@ -17,6 +17,7 @@ const COMMON: Readonly<Record<Cloud, readonly string[]>> = {
 };
 
 export const SELF_MANAGED: Hosting = {
+  kind: 'local',
   name: 'self-managed PostgreSQL',
   series: (cloud) => COMMON[cloud],
   sells: ({ provider }) => provider !== 'rds',

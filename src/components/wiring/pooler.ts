@@ -3,7 +3,7 @@ import { findInstance } from '../../hardware/presets/instances.ts';
 import { GIB } from '../../hardware/sizes.ts';
 import { parseCount } from '../../scenario/units.ts';
 import { addSmallHost } from './hosting.ts';
-import { type Addition, CannotWire } from './rules.ts';
+import { type Addition, CannotWire, type PoolLimits } from './rules.ts';
 import { entriesAt, mapAt } from './values.ts';
 import type { Wiring } from './wiring.ts';
 
@@ -50,12 +50,13 @@ export function usualPoolSize(cores: number): number {
   return Math.max(20, 4 * cores);
 }
 
-export function addPooler(wiring: Wiring, target: string): string {
+export function addPooler(wiring: Wiring, target: string, limits?: PoolLimits): string {
   const { values, clients } = wiring;
   const isShared = entriesAt(values, 'pgbouncer').some(([, e]) => e['hardware'] === HARDWARE);
-  const sessions = clients.reduce((sum, { count = 1 }) => sum + mostOf(count), 0);
+  const sessions =
+    limits?.sessions ?? clients.reduce((sum, { count = 1 }) => sum + mostOf(count), 0);
   const isForReads = wiring.isForReads({ owner: { target }, key: 'target' });
-  const size = usualPoolSize(primaryCores(wiring));
+  const size = limits?.size ?? usualPoolSize(primaryCores(wiring));
   return wiring.addEntry('pgbouncer', isForReads ? 'reads' : 'writes', {
     server: target,
     zone: wiring.zone,

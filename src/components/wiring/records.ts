@@ -1,7 +1,7 @@
 /** The DNS records through which clients find the servers of many designs. */
 import type { Endpoints } from './rules.ts';
 import { entriesAt } from './values.ts';
-import type { Wiring } from './wiring.ts';
+import type { Connection, Wiring } from './wiring.ts';
 
 /** As for the endpoints of RDS and Aurora. */
 const TTL = '5s';
@@ -9,6 +9,13 @@ const TTL = '5s';
 export function addPrimaryRecord(wiring: Wiring): Endpoints {
   const cluster = wiring.primaries.length > 1 ? { cluster: wiring.primary } : {};
   return { writes: wiring.addEntry('dns', 'primary', { ttl: TTL, ...cluster }), mayBeStale: true };
+}
+
+/** Points the connections, if there are any, at a new record that follows the primary. */
+export function followPrimary(wiring: Wiring, connections: readonly Connection[]): void {
+  if (connections.length === 0) return;
+  const { writes } = addPrimaryRecord(wiring);
+  for (const connection of connections) wiring.connect(connection, writes);
 }
 
 /** Returns a record that rotates over the standbys among `servers`; an existing one gains them. */

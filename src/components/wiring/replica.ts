@@ -1,6 +1,6 @@
 /** Adds a read replica to any topology, and splits the application's reads from its writes. */
-import { addPrimaryRecord, addReaderRecord } from './records.ts';
-import { type Addition, CannotWire } from './rules.ts';
+import { addReaderRecord, followPrimary } from './records.ts';
+import { type Addition, CannotWire, type Route } from './rules.ts';
 import { entriesAt, mapAt } from './values.ts';
 import type { Wiring } from './wiring.ts';
 
@@ -21,6 +21,11 @@ export const replica: Addition = {
   },
 };
 
+export function addRoute(wiring: Wiring, route: Route, readsOwnWrites = false): string {
+  const rule = readsOwnWrites && { read_your_writes: 'lsn' };
+  return wiring.addEntry('routing', 'app', { ...route, ...rule });
+}
+
 /** Without an HA manager, a replica is also the standby that a person would promote. */
 function addManualFailover(wiring: Wiring): void {
   if (wiring.primaries.length > 1) return;
@@ -29,8 +34,7 @@ function addManualFailover(wiring: Wiring): void {
     .connections()
     .filter((each) => wiring.targetsAt(each).join() === wiring.primary);
   if (toPrimary.length === 0) return;
-  const { writes } = addPrimaryRecord(wiring);
-  for (const connection of toPrimary) wiring.connect(connection, writes);
+  followPrimary(wiring, toPrimary);
   wiring.addClientTimeouts();
 }
 
@@ -56,7 +60,7 @@ function splitReads(wiring: Wiring, standby: string): void {
       throw new CannotWire('+replica needs clients that write through one server or endpoint');
     if (!routes.has(writes!)) {
       const reads = [wiring.isPooled(connection) ? wiring.pool(target) : target];
-      routes.set(writes!, wiring.addEntry('routing', 'app', { writes, reads }));
+      routes.set(writes!, addRoute(wiring, { writes: writes!, reads }));
     }
     wiring.connect(connection, routes.get(writes!)!);
   }

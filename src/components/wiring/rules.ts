@@ -1,7 +1,9 @@
 /** What a component or an HA manager declares so that it can be wired into any scenario. */
+
 import type { Instance } from '../../hardware/presets/instances.ts';
 import type { Cloud } from '../../hardware/presets/region-prices.ts';
 import type { Reading } from '../../measure/reading.ts';
+import type { Machine, Scenario } from '../../scenario/model.ts';
 import type { Values } from './values.ts';
 import type { Wiring } from './wiring.ts';
 
@@ -28,7 +30,36 @@ export interface WiringRules {
   /** Returns the service's own pooled endpoint for an endpoint, if it has one. */
   pooledEndpoint?(name: string): string;
   /** Puts a new pooler in front of a target, and returns its endpoint. */
-  addPooler?(wiring: Wiring, target: string): string;
+  addPooler?(wiring: Wiring, target: string, limits?: PoolLimits): string;
+  /** The key of each entry that limits its server connections. */
+  readonly poolSizeKey?: string;
+  /** Returns the size of each of its pools, with a line for a shopping list. */
+  pools?(scenario: Scenario, section: Values): { size: number; text: string }[];
+  /** Adds a route by which the application splits reads from writes, and returns its endpoint. */
+  addRoute?(wiring: Wiring, route: Route, readsOwnWrites?: boolean): string;
+  /** Adds a proxy that splits reads from writes and pools both, and returns its endpoint. */
+  addPoolingRoute?(wiring: Wiring, route: Route, poolSize: number): string;
+  /** Makes the primary the coordinator of `count` workers like it, and returns their group. */
+  addWorkers?(wiring: Wiring, count: number): string;
+  /** Puts self-managed servers under this HA manager, with its default settings. */
+  addManager?(wiring: Wiring): void;
+  /** Set if the scenario, and not this HA manager, names the synchronous standbys. */
+  readonly leavesStandbyNames?: true;
+  /** Reads and sets whether this HA manager makes commits wait for a standby. */
+  readonly synchronous?: {
+    isOn(scenario: Scenario): boolean;
+    set(section: Values, isOn: boolean): void;
+  };
+  /** Returns the one among `standbys` that takes no connections before a failover, if any. */
+  idleStandby?(section: Values, standbys: readonly string[]): string | undefined;
+  /** Whether a standby mirrors the primary's volume, rather than replaying its WAL. */
+  hasMirror?(section: Values): boolean;
+  /** Set if it changes the size of a server with the load, and bills the size in use. */
+  readonly autoscales?: true;
+  /** The HA manager's section through which its endpoints find the primary. */
+  readonly follows?: string;
+  /** Its line in a shopping list, if a study has added the section. */
+  readonly purchase?: string;
   /** Set if it replaces a lost primary. Every HA manager does. */
   readonly recoversPrimary?: true;
   /** The keys that a new design with this section takes over from the old topology. */
@@ -39,6 +70,18 @@ export interface WiringRules {
   readers?(wiring: Wiring): readonly string[];
   /** Marks a new standby as a read replica, which is not meant to be promoted. */
   prepareReplica?(wiring: Wiring, name: string): void;
+}
+
+export interface PoolLimits {
+  /** The server connections. */
+  readonly size: number;
+  /** The sessions that connect to the pooler. */
+  readonly sessions: number;
+}
+
+export interface Route {
+  readonly writes: string;
+  readonly reads: readonly string[];
 }
 
 /** A complete topology, as its vendor or a careful DBA would set it up. */
@@ -73,8 +116,12 @@ export interface Addition {
   add(wiring: Wiring): void;
 }
 
+/** The values of `size.storage`. */
+export type HostingKind = 'local' | 'rds' | 'aurora' | 'neon' | 'alloydb';
+
 /** How the servers of a design are bought. */
 export interface Hosting {
+  readonly kind: HostingKind;
   /** As in `RDS has no such class`. */
   readonly name: string;
   /** The only cloud in which it is sold, if there is such a limit. */
@@ -90,6 +137,16 @@ export interface Hosting {
   readonly sizesBuffers?: true;
   /** Set if a server may be any machine, also one that is not a cloud instance. */
   readonly isSelfManaged?: true;
+  /** The prefix that turns an instance type into the service's name for it. */
+  readonly classPrefix?: string;
+  /** Whether it hosts a server with a local disk, given the section of the HA manager, if any. */
+  hosts?(machine: Machine, manager: string | null): boolean;
+  /** Writes the service's storage and section. `before` is the former number of standbys. */
+  manage?(wiring: Wiring, standbys: number, before: number): void;
+  /** The nanoseconds after which it starts a failed server on another host, if it does. */
+  readonly replacesHostAfter?: number;
+  /** Set if the model's throughput at saturation is known to be too high. */
+  readonly isTooFastAtSaturation?: true;
   /** A second tariff, which the metrics `cost.*` of the usual one may show to be cheaper. */
   readonly tariff?: { isCheaper(cost: Reading): boolean; choose(wiring: Wiring): void };
 }

@@ -79,16 +79,36 @@ export class Wiring {
   addStandby(wanted?: string, zone?: string, of = this.primary): string {
     const members = 1 + this.standbysOf(of).length;
     const zones = this.zones(Math.min(3, members + 1));
-    const { hardware, postgresql, pg_hba, host, replicas } = mapAt(this.servers, of);
+    const name = wanted ?? `pg${members + 1}`;
+    return this.addStandbyIn(zone ?? zones[members % zones.length]!, name, of);
+  }
+
+  /** Adds a standby like its primary in an existing zone, and returns its name. */
+  addStandbyIn(zone: string, wanted: string, of = this.primary): string {
+    const name = this.freeHostName(wanted);
+    this.servers[name] = { zone, ...this.serverLike(of), standby_of: of };
+    return name;
+  }
+
+  /** Returns the keys that give a new server the hardware and settings of an entry of `servers`. */
+  serverLike(entry: string): Values {
+    const { hardware, postgresql, pg_hba, host, replicas } = mapAt(this.servers, entry);
     const ofHost = entriesAt(this.values, 'hosts').find(([name]) => name === host)?.[1];
     const like = { hardware: hardware ?? ofHost?.['hardware'], replicas, postgresql, pg_hba };
-    const name = this.freeHostName(wanted ?? `pg${members + 1}`);
-    this.servers[name] = {
-      zone: zone ?? zones[members % zones.length],
-      ...JSON.parse(JSON.stringify(like)),
-      standby_of: of,
-    };
-    return name;
+    return JSON.parse(JSON.stringify(like));
+  }
+
+  /** Returns those among `standbys` that take connections before a failover. */
+  readable(standbys: readonly string[]): string[] {
+    const idle = this.present.map((each) =>
+      each.idleStandby?.(mapAt(this.values, each.section), standbys),
+    );
+    return standbys.filter((name) => !idle.includes(name));
+  }
+
+  /** Returns a hook of the first component that has it, whether or not the scenario uses that. */
+  usual<Hook extends keyof WiringRules>(hook: Hook): NonNullable<WiringRules[Hook]> {
+    return this.rules.find((each) => hook in each)![hook]!;
   }
 
   /** Returns the entries that follow a server, in natural order of name. */
@@ -180,6 +200,21 @@ export class Wiring {
     });
   }
 
+  /** Whether a key names one target, which sends everything to `primary` or to its successor. */
+  leadsTo(primary: string, { owner, key }: Connection, depth = 0): boolean {
+    const target = owner[key] ?? this.defaultTarget;
+    if (typeof target !== 'string' || depth > this.rules.length) return false;
+    if (!target.includes('.')) return target === primary;
+    const found = this.endpoint(target);
+    if (found?.rules.isInApplication || found?.rules.passesOn?.reads) return false;
+    if (!found?.rules.passesOn) return !this.isForReads({ owner, key });
+    return this.leadsTo(
+      primary,
+      { owner: found.entry, key: found.rules.passesOn.writes },
+      depth + 1,
+    );
+  }
+
   /** Returns the keys by which clients, and the parts that they pass through, name a target. */
   connections(): Connection[] {
     const ofParts = this.present.flatMap(({ section, passesOn }) =>
@@ -193,8 +228,7 @@ export class Wiring {
   /** Returns a pooled endpoint for a target: that of its service, or else a new pooler. */
   pool(target: string): string {
     const found = this.endpoint(target);
-    const usual = this.rules.find((each) => each.addPooler)!;
-    return found?.rules.pooledEndpoint?.(found.name) ?? usual.addPooler!(this, target);
+    return found?.rules.pooledEndpoint?.(found.name) ?? this.usual('addPooler')(this, target);
   }
 
   /** Returns the keys by which connections leave the application. */

@@ -1,5 +1,6 @@
 /** The reasons why a scenario cannot be estimated from a scaled-down twin. */
 
+import { COMPONENTS } from '../../components/catalog.ts';
 import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { busiestDevice, busiestResource, inUse } from '../../measure/utilization/busiest.ts';
@@ -60,12 +61,9 @@ export function checkScenario(scenario: Scenario): void {
 }
 
 function unscaledComponent(scenario: Scenario): string | null {
-  const { caches, citus, shards, multiPrimary, logical, servers } = scenario;
-  if (caches.size > 0) return 'the contents of a cache';
-  if (citus || shards) return 'sharded tables';
-  if (multiPrimary) return 'conflicts between primaries';
-  if (logical.size > 0) return 'logical replication';
-  const remote = [...servers.values()].find(({ storage }) => storage.kind !== 'local');
+  const state = COMPONENTS.map((each) => each.unscaledState?.(scenario)).find(Boolean);
+  if (state) return state;
+  const remote = [...scenario.servers.values()].find(({ storage }) => storage.kind !== 'local');
   return remote ? `${remote.storage.kind} storage` : null;
 }
 

@@ -1,5 +1,8 @@
 /** The replication step: read-only transactions move to standbys. */
 
+import { wiringOf } from '../../components/wiring/apply.ts';
+import { usualPoolSize } from '../../components/wiring/pooler.ts';
+import { mapAt } from '../../components/wiring/values.ts';
 import { metricsOf } from '../../scenario/checks/expression.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -7,14 +10,12 @@ import type { ClientGroup } from '../../scenario/workload-model.ts';
 import { isPooled } from './pool.ts';
 import type { LadderStep, Proposal } from './step.ts';
 import {
-  connecting,
+  connectGroups,
+  machineOf,
   primariesOf,
   readersOf,
-  sectionOf,
-  serverLike,
+  rewired,
   targetName,
-  unusedName,
-  usualPoolSize,
 } from './topology.ts';
 
 const NEW_STANDBYS = [1, 2, 4, 8];
@@ -45,45 +46,44 @@ export const replicate: LadderStep = {
 };
 
 /** Returns the standbys in the primary's region that accept reads and replay without delay. */
-function usableStandbys({ scenario }: Run, primary: Server): string[] {
+function usableStandbys({ scenario, values }: Run, primary: Server): string[] {
+  const standbys = [...scenario.servers.values()].filter(({ standbyOf }) => standbyOf !== null);
+  const readable = wiringOf(values).readable(standbys.map(({ name }) => name));
   const regionOf = ({ zone }: Server) => scenario.network.zones.get(zone)?.region;
-  return [...scenario.servers.values()]
-    .filter((each) => each.standbyOf !== null && regionOf(each) === regionOf(primary))
+  return standbys
+    .filter((each) => readable.includes(each.name) && regionOf(each) === regionOf(primary))
     .filter(({ settings }) => settings.hot_standby && !settings.recovery_min_apply_delay)
     .map(({ name }) => name);
 }
 
 function withStandbys(run: Run, primary: Server, readers: Readers, count: number): Proposal {
-  const changes: Record<string, unknown> = {};
   const reads = usableStandbys(run, primary);
-  if (count > 0) {
-    const name = unusedName(run, 'servers', 'reader');
-    const entry = { ...serverLike(run, primary), standby_of: primary.name, replicas: count };
-    changes[`servers.${name}`] = entry;
-    reads.push(name);
-  }
   const adds = ['stale reads', 'queries cancelled by recovery conflicts'];
-  for (const [index, [target, groups]] of [...readers].entries()) {
-    const [section, name] = target.split('.');
-    const wanted = index === 0 ? 'split' : `split_${index + 1}`;
-    if (name !== undefined && (section === 'routing' || section === 'proxysql')) {
-      const own = sectionOf(run, section)[name]?.reads;
-      if (own !== undefined) changes[`${target}.reads`] = [...new Set([own, reads].flat())];
-    } else if (needsMultiplexing(run, primary, groups)) {
-      const proxy = `proxysql.${unusedName(run, 'proxysql', wanted)}`;
-      const pool = usualPoolSize(run.scenario, primary);
-      const max_connections = Math.min(pool, Math.ceil(0.8 * primary.settings.max_connections));
-      changes[proxy] = { zone: primary.zone, writes: target, reads, max_connections };
-      Object.assign(changes, connecting(groups, proxy));
-      adds.push('ProxySQL, to split the reads and pool connections to the standbys');
-    } else {
-      const route = `routing.${unusedName(run, 'routing', wanted)}`;
-      const rule = needsOwnWrites(run, groups) && { read_your_writes: 'lsn' };
-      changes[route] = { writes: target, reads, ...rule };
-      Object.assign(changes, connecting(groups, route));
-      adds.push('read/write splitting in the application');
+  const changes = rewired(run, (wiring) => {
+    if (count > 0) {
+      const name = wiring.addStandbyIn(primary.zone, 'reader');
+      mapAt(wiring.servers, name)['replicas'] = count;
+      for (const rules of wiring.present) rules.prepareReplica?.(wiring, name);
+      reads.push(name);
     }
-  }
+    for (const [writes, groups] of readers) {
+      const found = wiring.endpoint(writes);
+      const key = found?.rules.passesOn?.reads;
+      const route = { writes, reads };
+      if (found && key !== undefined) {
+        if (key in found.entry) found.entry[key] = [...new Set([found.entry[key], reads].flat())];
+      } else if (needsMultiplexing(run, primary, groups)) {
+        const usual = usualPoolSize(machineOf(run.scenario, primary).cores);
+        const size = Math.min(usual, Math.ceil(0.8 * primary.settings.max_connections));
+        connectGroups(wiring, groups, wiring.usual('addPoolingRoute')(wiring, route, size));
+        adds.push('ProxySQL, to split the reads and pool connections to the standbys');
+      } else {
+        const readsOwnWrites = needsOwnWrites(run, groups);
+        connectGroups(wiring, groups, wiring.usual('addRoute')(wiring, route, readsOwnWrites));
+        adds.push('read/write splitting in the application');
+      }
+    }
+  });
   const added = `${count} new standby${count === 1 ? '' : 's'}`;
   const summary = `reads on ${count === 0 ? 'the existing standbys' : added}`;
   return { summary, changes, adds: [...new Set(adds)] };
@@ -91,7 +91,7 @@ function withStandbys(run: Run, primary: Server, readers: Readers, count: number
 
 /** Whether pooled clients are too many to connect to each standby directly. */
 function needsMultiplexing(run: Run, primary: Server, groups: readonly ClientGroup[]): boolean {
-  if (!groups.some((group) => isPooled(run.scenario, group))) return false;
+  if (!groups.some((group) => isPooled(run, group))) return false;
   const sessions = groups.reduce((sum, { count }) => sum + count, 0);
   const reconnects = groups.some(({ connection }) => connection === 'per-transaction');
   return reconnects || sessions > 0.8 * primary.settings.max_connections;

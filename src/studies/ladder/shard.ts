@@ -1,10 +1,11 @@
 /** The sharding step: today's primary becomes a Citus coordinator, with workers like it. */
+import { mapAt } from '../../components/wiring/values.ts';
+import type { Wiring } from '../../components/wiring/wiring.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
-import type { Changes } from '../simulator.ts';
 import { type Distribution, guessDistributions } from './distribution.ts';
 import type { LadderStep, Proposal } from './step.ts';
-import { primariesOf, serverLike, unusedName } from './topology.ts';
+import { entryName, primariesOf, rewired } from './topology.ts';
 
 const WORKERS = [2, 4, 8];
 
@@ -26,8 +27,6 @@ export const shard: LadderStep = {
 
 function sharded(run: Run, primary: Server, guess: Distribution, count: number): Proposal {
   const { distribute, drops } = guess;
-  const name = unusedName(run, 'servers', 'worker');
-  const standbys = standbysFor(run, primary, name, count);
   const { max_connections, max_prepared_transactions } = primary.settings;
   const schema = [run.scenario.workload.schema, ';', ...drops, ''].join('\n');
   // A migration may have added a constraint, so the drops then follow the migrations.
@@ -37,12 +36,10 @@ function sharded(run: Run, primary: Server, guess: Distribution, count: number):
   return {
     summary: `Citus with ${count} workers`,
     changes: {
-      [`servers.${name}`]: { ...serverLike(run, primary), replicas: count },
-      ...standbys,
+      ...rewired(run, (wiring) => addShards(wiring, run, primary, count)),
       ...(max_prepared_transactions < max_connections && {
         'postgresql.max_prepared_transactions': max_connections,
       }),
-      citus: { coordinator: primary.name, workers: [name], shard_count: 32 },
       'workload.distribute': distribute,
       ...(editsSchema && { 'workload.schema': schema }),
       ...(drops.length > 0 &&
@@ -61,20 +58,19 @@ function sharded(run: Run, primary: Server, guess: Distribution, count: number):
   };
 }
 
-/** Gives each worker as many standbys as the primary has, so that commits stay as durable. */
-function standbysFor(run: Run, primary: Server, workers: string, count: number): Changes {
+/** Adds workers, each with as many standbys as the primary has, so that commits stay as durable. */
+function addShards(wiring: Wiring, run: Run, primary: Server, count: number): void {
+  const workers = wiring.usual('addWorkers')(wiring, count);
   const standbys = [...run.scenario.servers.values()].filter(
     ({ standbyOf }) => standbyOf === primary.name,
   );
-  if (standbys.length === 0) return {};
-  const changes: Record<string, unknown> = {};
   for (const standby of standbys) {
-    const entry = { ...serverLike(run, standby), standby_of: workers, replicas: count };
-    changes[`servers.${workers}_${standby.name}`] = entry;
+    const name = wiring.freeHostName(`${workers}_${standby.name}`);
+    const own = wiring.serverLike(entryName(standby));
+    wiring.servers[name] = { zone: standby.zone, ...own, standby_of: workers, replicas: count };
   }
   const names = primary.settings.synchronous_standby_names;
-  if (names === '') return changes;
+  if (standbys.length === 0 || names === '') return;
   const quorum = /^\s*(?:any|first)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1;
-  changes[`servers.${workers}.postgresql.synchronous_standby_names`] = `ANY ${quorum} (*)`;
-  return changes;
+  mapAt(wiring.servers, workers, 'postgresql')['synchronous_standby_names'] = `ANY ${quorum} (*)`;
 }

@@ -1,17 +1,19 @@
 /** Questions about a run's servers and clients that several steps ask. */
 
 import { namesIn } from '../../components/endpoints.ts';
+import { wiringOf } from '../../components/wiring/apply.ts';
+import { mapAt, type Values } from '../../components/wiring/values.ts';
+import type { Wiring } from '../../components/wiring/wiring.ts';
 import type { ConnectTarget, Machine, Scenario, Server } from '../../scenario/model.ts';
 import { buildScripts } from '../../scenario/scripts.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import type { Changes } from '../simulator.ts';
+import { copyOf } from '../size/values.ts';
 
 /** One named entry of a section, such as a server or a route. */
 export interface Entry {
-  readonly hardware?: unknown;
   readonly postgresql?: unknown;
-  readonly reads?: unknown;
   readonly [key: string]: unknown;
 }
 
@@ -33,55 +35,26 @@ export function entryName(server: Server): string {
   return server.group ?? server.name;
 }
 
-/** Returns `wanted`, with a number appended if a server, host or entry of `section` has it. */
-export function unusedName(run: Run, section: string, wanted: string): string {
-  const { groups, hosts } = run.scenario;
-  const taken = new Set([...groups.keys(), ...hosts.keys()]);
-  for (const key of Object.keys(sectionOf(run, section))) taken.add(key);
-  let name = wanted;
-  for (let number = 2; taken.has(name); number++) name = `${wanted}${number}`;
-  return name;
+/** Lets `edit` rewire a copy of a run, and returns its changes, each under a dotted path. */
+export function rewired(run: Run, edit: (wiring: Wiring) => void): Changes {
+  const wiring = wiringOf(copyOf(run));
+  edit(wiring);
+  return Object.fromEntries(differences(run.values, wiring.values, []));
 }
 
-/** Returns an entry for a new server with the zone, hardware and settings of `server`. */
-export function serverLike(run: Run, server: Server): Entry {
-  const { postgresql } = sectionOf(run, 'servers')[entryName(server)] ?? {};
-  const { name } = machineOf(run.scenario, server);
-  return {
-    zone: server.zone,
-    ...(Object.hasOwn(sectionOf(run, 'hardware'), name) && { hardware: name }),
-    ...(postgresql !== undefined && { postgresql }),
-  };
+function differences(before: unknown, after: unknown, path: string[]): [string, unknown][] {
+  // A new section is written entry by entry.
+  const old = before ?? (path.length === 1 ? {} : undefined);
+  if (!isMap(old) || !isMap(after))
+    return JSON.stringify(before) === JSON.stringify(after)
+      ? []
+      : [[path.join('.'), after ?? null]];
+  const keys = Object.keys({ ...old, ...after });
+  return keys.flatMap((key) => differences(old[key], after[key], [...path, key]));
 }
 
-/**
- * Places a pooler or cache beside the primary. On AWS it gets a small `instance`, unless a new
- * hardware entry would change the default hardware of other hosts.
- */
-export function helperHost(
-  run: Run,
-  name: string,
-  instance: string,
-): { readonly changes: Changes; readonly placement: Entry } {
-  const primary = primariesOf(run.scenario)[0]!;
-  const { zone } = primary;
-  const machine = machineOf(run.scenario, primary);
-  const isAws = ['aws', 'rds'].includes(machine.instance?.provider ?? '');
-  const pins = isAws ? pinnedHardware(run) : null;
-  if (pins === null) return { changes: {}, placement: { zone } };
-  const hardware = unusedName(run, 'hardware', name);
-  const changes = { ...pins, [`hardware.${hardware}`]: { instance } };
-  return { changes, placement: { zone, hardware } };
-}
-
-/** Names the only hardware entry on the servers that inherit it; null if other hosts might. */
-function pinnedHardware(run: Run): Changes | null {
-  const names = Object.keys(sectionOf(run, 'hardware'));
-  if (names.length !== 1) return {};
-  const { hosts, servers } = run.scenario;
-  if ([...hosts.values()].some(({ name, named }) => named || !servers.has(name))) return null;
-  const inheriting = Object.entries(sectionOf(run, 'servers')).filter(([, own]) => !own?.hardware);
-  return Object.fromEntries(inheriting.map(([name]) => [`servers.${name}.hardware`, names[0]]));
+function isMap(value: unknown): value is Values {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Returns the name by which `connect` refers to a target; null for a connection string. */
@@ -111,11 +84,13 @@ export function byTarget(groups: readonly ClientGroup[]): Map<string, ClientGrou
   return found;
 }
 
-export function connecting(groups: readonly ClientGroup[], target: string): Changes {
-  return Object.fromEntries(groups.map(({ name }) => [`workload.clients.${name}.connect`, target]));
-}
-
-/** Returns the pool size that is usually enough to keep a server's CPUs and disk busy. */
-export function usualPoolSize(scenario: Scenario, server: Server): number {
-  return Math.max(10, 4 * machineOf(scenario, server).cores);
+export function connectGroups(
+  wiring: Wiring,
+  groups: readonly ClientGroup[],
+  target: string,
+): void {
+  for (const { name } of groups) {
+    const owner = mapAt(wiring.values, 'workload', 'clients', name);
+    wiring.connect({ owner, key: 'connect' }, target);
+  }
 }

@@ -1,4 +1,5 @@
 /** Rules out candidates without simulating them, by the utilization law and by capacity. */
+import { autoscales } from '../../components/wiring/catalog.ts';
 import { SMT_GAIN, smtSlowdown } from '../../hardware/cores/pace.ts';
 import { formatBytes, formatPercentDown } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
@@ -74,7 +75,7 @@ function offeredPerDone({ run, result }: Trial): number {
 
 /** Closed-loop clients slow down with the server, and an autoscaling compute changes its size. */
 export function hasBounds({ scenario, values }: Run): boolean {
-  return isOpenLoop(scenario) && !('neon' in values);
+  return isOpenLoop(scenario) && !autoscales(values);
 }
 
 /** Returns the resource that cannot carry the load of a run of the same topology, or null. */

@@ -1,5 +1,7 @@
 /** A candidate during the search, and what can be known of it before it is simulated. */
 
+import { autoscales } from '../../components/wiring/catalog.ts';
+import { entriesAt, remove, type Values } from '../../components/wiring/values.ts';
 import type { CostCategory } from '../../measure/charges.ts';
 import type { ErrorRange } from '../../measure/error-ranges.ts';
 import type { ComparisonResult } from '../../measure/result.ts';
@@ -13,7 +15,6 @@ import type { Choice, Confirmation, Objection, Status } from './result.ts';
 import { hasDisk } from './space.ts';
 import { objectionTo } from './topology.ts';
 import { changesTo, copyOf } from './values.ts';
-import { entriesAt, remove, type Values } from '../../components/wiring/values.ts';
 
 /** A run with its result. */
 export type Trial = Sample;
@@ -140,7 +141,7 @@ async function priceServices(plan: Plan, candidates: readonly Candidate[]): Prom
   }
   const results = await simulator.simulate(priced.map(({ run }) => ({ run, seed })));
   priced.forEach(({ candidate, run }, index) => {
-    const varying = 'neon' in run.values ? [...USAGE, 'compute'] : USAGE;
+    const varying = autoscales(run.values) ? [...USAGE, 'compute'] : USAGE;
     const items = (results[index]!.bill ?? []).filter((item) => !varying.includes(item.category));
     candidate.fixed = total(items.map(({ monthly }) => monthly));
   });

@@ -1,9 +1,10 @@
 /** Describes the scenario as written, in the terms of the search space. */
 
 import { managerOf } from '../../components/managers/catalog.ts';
-import { entriesAt } from '../../components/wiring/values.ts';
+import { HOSTINGS, rulesIn } from '../../components/wiring/catalog.ts';
+import type { Values } from '../../components/wiring/values.ts';
 import { type Metrics, read } from '../../measure/reading.ts';
-import type { Machine, Scenario, Server } from '../../scenario/model.ts';
+import type { Machine, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Trial } from './candidate.ts';
 import { dailyGrowth, growingTables, type TableGrowth, tablesOf } from './growth.ts';
@@ -20,7 +21,7 @@ export interface Current {
   readonly storage: StorageKind;
   readonly replicas: number;
   readonly commit: CommitLevel;
-  /** The pool size of the first PgBouncer or Odyssey; null without a pooler. */
+  /** The pool size of the first pooler; null if there is none. */
   readonly poolSize: number | null;
   /** The tables and indexes of the largest server. */
   readonly dataBytes: number;
@@ -41,7 +42,7 @@ export function currentOf(run: Run, peaks: readonly Trial[]): Current {
   const primary = primaries[0]!;
   const { machine } = scenario.hosts.get(primary.host)!;
   const manager = managerOf(scenario).manager?.name ?? null;
-  const isRds = manager === 'rds' || (manager === null && machine.instance?.provider === 'rds');
+  const service = HOSTINGS.find((each) => each.hosts?.(machine, manager));
   const kind = primary.storage.kind as StorageKind;
   return {
     run,
@@ -49,10 +50,10 @@ export function currentOf(run: Run, peaks: readonly Trial[]): Current {
     machine,
     manager,
     isOneCluster: primaries.length === 1,
-    storage: kind === 'local' && isRds ? 'rds' : kind,
+    storage: kind === 'local' && service ? service.kind : kind,
     replicas: servers.length - primaries.length,
-    commit: commitOf(scenario, primary),
-    poolSize: poolSizeOf(run),
+    commit: commitOf(run, primary),
+    poolSize: poolsOf(run)[0]?.size ?? null,
     dataBytes: Math.max(...servers.map(({ name }) => dataBytesOf(metrics, name))),
     bytesPerDay: dailyGrowth(run, peaks),
     growth: growingTables(run, peaks),
@@ -75,18 +76,18 @@ export function choiceAsWritten({ storage, replicas, commit }: Current): Choice 
   return { storage, instance: null, disk: null, replicas, poolSize: 0, commit };
 }
 
-function commitOf(scenario: Scenario, { settings }: Server): CommitLevel {
+function commitOf({ scenario, values }: Run, { settings }: Server): CommitLevel {
   const level = settings.synchronous_commit as CommitLevel;
   if (level === 'off') return level;
-  const mode = scenario.patroni?.settings.synchronous_mode ?? 'off';
-  return mode !== 'off' || settings.synchronous_standby_names ? level : 'local';
+  const isManaged = rulesIn(values).some((each) => each.synchronous?.isOn(scenario));
+  return isManaged || settings.synchronous_standby_names ? level : 'local';
 }
 
-function poolSizeOf({ scenario, values }: Run): number | null {
-  const [pgbouncer] = scenario.pgbouncer.values();
-  if (pgbouncer) return Number(pgbouncer.settings['default_pool_size']);
-  const [odyssey] = entriesAt(values, 'odyssey');
-  return odyssey ? Number(odyssey[1]['pool_size'] ?? 0) : null;
+/** Returns the size of each pool of a run, with its line in a shopping list. */
+export function poolsOf({ scenario, values }: Run): { size: number; text: string }[] {
+  return rulesIn(values).flatMap(
+    (each) => each.pools?.(scenario, values[each.section] as Values) ?? [],
+  );
 }
 
 /** The disk of a server on separated storage is empty, so its tables are summed instead. */

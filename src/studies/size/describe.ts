@@ -1,6 +1,7 @@
 /** Names candidates, and writes the winner's shopping list and scenario. */
 
-import { entriesAt, remove, type Values } from '../../components/wiring/values.ts';
+import { hostingOf, rulesIn } from '../../components/wiring/catalog.ts';
+import { remove, type Values } from '../../components/wiring/values.ts';
 import { findInstance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import type { RunResult } from '../../measure/result.ts';
@@ -8,19 +9,11 @@ import type { Machine } from '../../scenario/model.ts';
 import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { machineOf } from './candidate.ts';
-import type { Current } from './current.ts';
+import { type Current, poolsOf } from './current.ts';
 import { isAboutFailure } from './requirements.ts';
-import type { Choice, DiskChoice, StorageKind } from './result.ts';
+import type { Choice, DiskChoice } from './result.ts';
 import { hasDisk, waitsForStandby } from './space.ts';
 import { copyOf } from './values.ts';
-
-const SERVICES: Readonly<Record<StorageKind, string>> = {
-  local: 'self-managed PostgreSQL',
-  rds: 'RDS',
-  aurora: 'Aurora',
-  neon: 'Neon',
-  alloydb: 'AlloyDB',
-};
 
 export function standbysText(count: number): string {
   return count === 1 ? '1 standby' : `${count || 'no'} standbys`;
@@ -30,12 +23,12 @@ export function standbysText(count: number): string {
 export function labelOf(choice: Choice, current: Current): string {
   const { storage, disk, replicas, poolSize, commit } = choice;
   const instance = choice.instance === null ? null : findInstance(choice.instance)!;
-  const isShape = storage === 'neon' || storage === 'alloydb';
+  const { name, sellsShapes: isShape } = hostingOf(storage);
   const shape =
     instance && isShape ? `${instance.vcpus} vCPU ${writeSize(instance.memoryBytes, MIB)}` : null;
   const machine = shape ?? instance?.name ?? current.machine.instance?.name ?? 'own hardware';
   return [
-    storage === 'local' ? machine : `${SERVICES[storage]} ${machine}`,
+    storage === 'local' ? machine : `${name} ${machine}`,
     ...(disk ? [diskLabel(disk)] : []),
     ...(replicas > 0 || current.replicas > 0 ? [standbysText(replicas)] : []),
     ...(commit === 'off' || (storage === 'local' && replicas > 0) ? [COMMITS[commit]] : []),
@@ -67,21 +60,13 @@ export function shoppingList(choice: Choice, run: Run, current: Current): string
     byMachine.set(text, [...(byMachine.get(text) ?? []), `${name} in zone ${zone}`]);
   }
   const { settings } = servers.get(current.primary.name)!;
-  const poolers = [...run.scenario.pgbouncer.values()];
-  const isNew = (section: string) => section in run.values && !(section in current.run.values);
+  const added = rulesIn(run.values).filter(({ section }) => !(section in current.run.values));
   return [
     ...[...byMachine].map(([text, names]) => `${names.length} × ${text}: ${names.join(', ')}`),
-    `${SERVICES[choice.storage]}, ${standbysText(choice.replicas)}${commitText(choice)}`,
+    `${hostingOf(choice.storage).name}, ${standbysText(choice.replicas)}${commitText(choice)}`,
     `shared_buffers = ${writeSize(settings.shared_buffers, MIB)}`,
-    ...poolers.map(({ name, settings: { pool_mode: mode, default_pool_size: size } }) => {
-      return `PgBouncer ${name} in ${mode} mode, default_pool_size = ${size}`;
-    }),
-    ...entriesAt(run.values, 'odyssey').map(([name, { pool_size: size = 0 }]) => {
-      return `Odyssey ${name}, pool_size = ${size}`;
-    }),
-    ...(isNew('patroni') ? ['Patroni with etcd, for failover'] : []),
-    ...(isNew('dns') ? ['a DNS record that follows the primary, with a TTL of 5 s'] : []),
-    ...(isNew('routing') ? ['read-only transactions spread over all readable servers'] : []),
+    ...poolsOf(run).map(({ text }) => text),
+    ...added.flatMap(({ purchase }) => purchase ?? []),
   ];
 }
 

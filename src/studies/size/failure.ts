@@ -1,5 +1,6 @@
 /** The standard failure, which measures loss and downtime if the scenario has no faults. */
 
+import { hostingOf, rulesIn } from '../../components/wiring/catalog.ts';
 import { entriesAt, freeName, mapAt, type Values } from '../../components/wiring/values.ts';
 import { MILLISECOND, SECOND } from '../../kernel/time.ts';
 import { writeDuration } from '../../scenario/units.ts';
@@ -8,8 +9,6 @@ import type { Current } from './current.ts';
 
 const LEAD_SECONDS = 3;
 export const HOST_RETURNS_AFTER = 300 * SECOND;
-/** Neon starts a compute on another host instead of waiting for the failed one. */
-const NEON_RETURNS_AFTER = 10 * SECOND;
 const RECOVERY = 60 * SECOND;
 
 export const STANDARD_FAILURE =
@@ -31,10 +30,12 @@ export function addStandardFailure(
   const standbys = [...servers.values()]
     .filter((server) => server.standbyOf !== null && server.primary === primary.name)
     .map(({ name }) => name);
-  const away =
-    primary.storage.kind === 'neon' && !('neon' in values)
-      ? NEON_RETURNS_AFTER
-      : HOST_RETURNS_AFTER;
+  const rules = rulesIn(values);
+  // A service's own section replaces the failed host by itself.
+  const replacedAfter = rules.some((each) => each.autoscales)
+    ? undefined
+    : hostingOf(primary.storage.kind).replacesHostAfter;
+  const away = replacedAfter ?? HOST_RETURNS_AFTER;
   const cut = {
     at: writeDuration(cutOffAt),
     partition: [[primary.name], standbys],
@@ -42,7 +43,7 @@ export function addStandardFailure(
   };
   // The cut exposes asynchronous replication. The model of a Multi-AZ instance would abandon its
   // synchronous mirror at once, and then never fail over.
-  const isMirrored = 'rds' in values && mapAt(values, 'rds')['deployment'] !== 'cluster';
+  const isMirrored = rules.some((each) => each.hasMirror?.(mapAt(values, each.section)));
   values['faults'] = [
     ...(standbys.length > 0 && !isMirrored ? [cut] : []),
     { at: writeDuration(powerOffAt), power_off: primary.name, for: writeDuration(away) },

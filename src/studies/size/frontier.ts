@@ -1,4 +1,5 @@
 /** Finds out what more money buys: lower latency, less loss or less downtime. */
+import { hostingOf } from '../../components/wiring/catalog.ts';
 import { read } from '../../measure/reading.ts';
 import { type Candidate, candidatesOf, machineOf, type Trial, topologyOf } from './candidate.ts';
 import { loadFigures } from './judge.ts';
@@ -56,14 +57,14 @@ function otherTopologies(trials: Trials, lead: Candidate): Candidate[] {
 
 /**
  * Adds `lead` with a synchronous standby and failover to the candidates, unless some have standbys
- * or `size.replicas` rules them out. Neon needs no standby to fail over.
+ * or `size.replicas` rules them out. A service that replaces a failed host needs no standby.
  */
 async function addStandby(trials: Trials, lead: Candidate): Promise<Candidate | undefined> {
   const { plan, candidates } = trials;
   const { storage, commit } = lead.choice;
   const hasStandbys = candidates.some(({ choice }) => choice.replicas > 0);
   const isOpen = plan.current.isOneCluster && plan.section?.replicas === undefined;
-  if (hasStandbys || !isOpen || storage === 'neon') return undefined;
+  if (hasStandbys || !isOpen || hostingOf(storage).replacesHostAfter) return undefined;
   const waits = storage === 'local' && commit !== 'off';
   const choice: Choice = {
     ...lead.choice,

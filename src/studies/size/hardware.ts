@@ -1,6 +1,7 @@
 /** Gives a scenario's servers the instance type and disk of a choice. */
 
-import { removeSettings } from '../../components/wiring/hosting.ts';
+import { hostingOf } from '../../components/wiring/catalog.ts';
+import { machineOf, removeSettings } from '../../components/wiring/hosting.ts';
 import { freeName, mapAt, type Values } from '../../components/wiring/values.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
@@ -20,7 +21,7 @@ export function applyHardware(values: Values, current: Current, choice: Choice):
     const hardware = mapAt(values, 'hardware');
     const { profile, ...own } = hardware[name] as Values;
     hardware[name] = {
-      ...(instance ? machineOf(instance, choice) : own),
+      ...(instance ? machineOf(hostingOf(choice.storage), instance) : own),
       ...(choice.disk && { disk: diskOf(choice.disk) }),
       ...(profile !== undefined && { profile: withoutDisk(profile as Values) }),
     };
@@ -53,11 +54,6 @@ function serverEntries(values: Values, { scenario }: Run): Set<string> {
   return names;
 }
 
-function machineOf({ name, vcpus, memoryBytes }: Instance, { storage }: Choice): Values {
-  const isShape = storage === 'neon' || storage === 'alloydb';
-  return isShape ? { cores: vcpus, memory: writeSize(memoryBytes, MIB) } : { instance: name };
-}
-
 export function diskOf({ kind, iops, bytesPerSecond, bytes }: DiskChoice): Values {
   return {
     kind,
@@ -77,12 +73,11 @@ export function withoutDisk({ disk: _, ...profile }: Values): Values {
  * Aurora. Planner settings stay, so that all candidates run the same plans.
  */
 function applyMemory(values: Values, current: Current, instance: Instance, choice: Choice): void {
-  const isByGroup = choice.storage === 'rds' || choice.storage === 'aurora';
   const most = instance.memoryBytes / 16;
   const isTooLarge = current.primary.settings.maintenance_work_mem > most;
   const keys = ['shared_buffers', ...(isTooLarge ? ['maintenance_work_mem'] : [])];
   removeSettings(values, ...keys);
-  if (isByGroup) return;
+  if (hostingOf(choice.storage).sizesBuffers) return;
   const settings = mapAt(values, 'postgresql');
   settings['shared_buffers'] = writeSize(instance.memoryBytes / 4, MIB);
   if (isTooLarge) settings['maintenance_work_mem'] = writeSize(most, MIB);

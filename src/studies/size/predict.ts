@@ -1,4 +1,5 @@
 /** Predicts what other hardware would change, from the demands that one run has measured. */
+import { autoscales } from '../../components/wiring/catalog.ts';
 import { distributionOf } from '../../hardware/presets/laws.ts';
 import { lastingRate } from '../../hardware/presets/volume.ts';
 import { read } from '../../measure/reading.ts';
@@ -44,7 +45,7 @@ export function isHopeless(
  * supply, and otherwise the gain in CPU speed. A utilization above `limit` counts as short supply.
  */
 function mostGain(measured: Trial, run: Run, limit = 1): number {
-  if ('neon' in run.values) return Number.POSITIVE_INFINITY;
+  if (autoscales(run.values)) return Number.POSITIVE_INFINITY;
   const gains = [...run.scenario.servers.keys()].map((server) => {
     const [from, to] = [machineOf(measured.run, server), machineOf(run, server)];
     const isRelieved = [relievesCpu, relievesMemory, relievesDisk, relievesNetwork].some((test) =>

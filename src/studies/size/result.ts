@@ -1,5 +1,6 @@
 /** The result of a search for the cheapest configuration. It is plain data, as in `--json`. */
 
+import type { HostingKind } from '../../components/wiring/rules.ts';
 import type { CloseCall } from '../../measure/close-calls.ts';
 import type { ErrorRange } from '../../measure/error-ranges.ts';
 import type { Matched } from '../../measure/match.ts';
@@ -7,7 +8,7 @@ import type { BillItem, ComparisonResult, Ranges } from '../../measure/result.ts
 import type { Warned } from '../../measure/warnings.ts';
 
 /** `local` is self-managed PostgreSQL on the host's own disk. */
-export type StorageKind = 'local' | 'rds' | 'aurora' | 'neon' | 'alloydb';
+export type StorageKind = HostingKind;
 
 /** A level of synchronous_commit. `remote_write`, `on` and `remote_apply` wait for a standby. */
 export type CommitLevel = 'off' | 'local' | 'remote_write' | 'on' | 'remote_apply';

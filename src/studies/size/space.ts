@@ -1,4 +1,5 @@
 /** Lists the candidates: those of the `size` section, or a default space around the scenario. */
+import { HOSTINGS, hostingOf } from '../../components/wiring/catalog.ts';
 import { findDisk } from '../../hardware/presets/disks.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { GIB, MIB } from '../../hardware/sizes.ts';
@@ -18,14 +19,6 @@ export const COMMIT_LEVELS: readonly CommitLevel[] = [
   'remote_apply',
 ];
 
-/** One current general-purpose and one memory-optimized series, and on AWS the cheap ones. */
-const COMMON: Readonly<Record<Instance['provider'], readonly string[]>> = {
-  aws: ['t4g.small', 't4g.medium', 't4g.large', 'c7g.*', 'm7g.*', 'r7g.*'],
-  rds: ['db.t4g.small', 'db.t4g.medium', 'db.t4g.large', 'db.m7g.*', 'db.r7g.*'],
-  gcp: ['n2d-standard-*', 'n2d-highmem-*'],
-  azure: [2, 4, 8, 16, 32, 64].flatMap((vcpus) => [`D${vcpus}ds_v5`, `E${vcpus}ds_v5`]),
-};
-
 /** Above this many sessions, the default space also tries a pooler. */
 const MANY_SESSIONS = 200;
 const ADDED_POOL_SIZE = 50;
@@ -40,7 +33,7 @@ export function waitsForStandby(level: CommitLevel): boolean {
 }
 
 export function hasDisk(storage: StorageKind): boolean {
-  return storage === 'local' || storage === 'rds';
+  return hostingOf(storage).hasVolume === true;
 }
 
 /** Returns every distinct choice. Among equally expensive ones, the earlier is preferred. */
@@ -69,10 +62,10 @@ function hasOnlyMargins(section: SizeSection): boolean {
   return keys.length > 0 && keys.every((key) => key === 'max_utilization' || key === 'growth_days');
 }
 
-/** Neon and AlloyDB sell vCPUs and memory, so instance types of one shape are the same choice. */
+/** Where vCPUs and memory are sold, instance types of one shape are the same choice. */
 function keyOf(choice: Choice): string {
   const instance = choice.instance === null ? null : findInstance(choice.instance);
-  const isShape = instance && (choice.storage === 'neon' || choice.storage === 'alloydb');
+  const isShape = instance && hostingOf(choice.storage).sellsShapes;
   const shape = isShape ? `${instance.vcpus} ${instance.memoryBytes}` : choice.instance;
   return JSON.stringify({ ...choice, instance: shape });
 }
@@ -82,7 +75,7 @@ function defaultKinds(current: Current): StorageKind[] {
   const { storage, machine, manager, isOneCluster, commit } = current;
   const isOpen = storage === 'local' && machine.instance === null && manager === null;
   const isPlain = isOneCluster && commit !== 'remote_apply';
-  return isOpen && isPlain ? ['local', 'rds', 'aurora', 'neon', 'alloydb'] : [storage];
+  return isOpen && isPlain ? HOSTINGS.map(({ kind }) => kind) : [storage];
 }
 
 function defaultPools({ run, poolSize, primary }: Current): number[] {
@@ -150,27 +143,22 @@ function instancesOf(
   const isPriced = own !== null || ownPrice !== null || !hasDisk(current.storage);
   const listed = section?.instances;
   if (section && !listed && isPriced && storage === current.storage) return [null];
-  const provider = storage === 'local' ? (own?.provider ?? 'aws') : 'rds';
-  const common = COMMON[provider === 'rds' && storage === 'local' ? 'aws' : provider];
+  const hosting = hostingOf(storage);
+  const common = hosting.series(!own || own.provider === 'rds' ? 'aws' : own.provider);
   const series = own ? [own.name.includes('.') ? own.name.replace(/[^.]+$/, '*') : own.name] : [];
   const patterns = listed ?? (section && own ? [own.name] : [...series, ...common]);
   const found = patterns.flatMap(instancesMatching).map((name) => classOf(name, storage));
   const asWritten = !listed && ownPrice !== null && storage === current.storage ? [null] : [];
-  return [...asWritten, ...(listed ? found : found.filter((each) => isOffered(each, storage)))];
+  // A server with a volume can also have the scenario's own series.
+  const isAny = listed !== undefined || hosting.hasVolume;
+  return [...asWritten, ...found.filter((each) => isAny || hosting.sells(each))];
 }
 
 /** Converts between an EC2 type and its RDS class, where the other one exists. */
 function classOf(name: string, storage: StorageKind): Instance {
   const bare = name.replace(/^db\./, '');
-  const wanted = storage === 'rds' || storage === 'aurora' ? `db.${bare}` : bare;
+  const wanted = `${hostingOf(storage).classPrefix ?? ''}${bare}`;
   return findInstance(wanted) ?? findInstance(name)!;
-}
-
-/** Neon has 4 GB per vCPU; Aurora and AlloyDB's usual shapes have 8 GB. */
-function isOffered({ name, vcpus, memoryBytes }: Instance, storage: StorageKind): boolean {
-  if (storage === 'aurora') return /^db\.([rx]|t\dg?\.(medium|large)$)/.test(name);
-  if (storage === 'neon') return memoryBytes === 4 * GIB * vcpus && vcpus <= 16;
-  return storage !== 'alloydb' || memoryBytes === 8 * GIB * vcpus;
 }
 
 function disksOf(

@@ -1,26 +1,21 @@
 /** Gives a scenario the standbys, storage kind, commit level and pooling of a choice. */
-import { MANAGERS } from '../../components/managers/catalog.ts';
+import { wiringOf } from '../../components/wiring/apply.ts';
+import { hostingOf, RULES } from '../../components/wiring/catalog.ts';
+import { hasManager, reconnectToPrimary, removeHosting } from '../../components/wiring/failover.ts';
 import { removeSettings } from '../../components/wiring/hosting.ts';
+import { replaceReaders } from '../../components/wiring/readers.ts';
 import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
+import type { Wiring } from '../../components/wiring/wiring.ts';
 import type { Current } from './current.ts';
 import type { Choice } from './result.ts';
-import { addPooler, followPrimary, replaceReaders, routeReads } from './routes.ts';
 import { waitsForStandby } from './space.ts';
 
 export interface TopologyOptions {
   /** Whether standbys should get the read-only transactions. */
   readonly servesReads: boolean;
-  /** Whether standbys without an HA manager get Patroni. */
+  /** Whether standbys without an HA manager get the usual one. */
   readonly needsFailover: boolean;
 }
-
-/** The managers under which the scenario, and not the manager, names the synchronous standbys. */
-const LEAVE_STANDBY_NAMES = [null, 'repmgr', 'on_call', 'orchestrator'];
-
-const HA_SECTIONS = [
-  ...MANAGERS.map(({ name }) => name),
-  ...['etcd', 'consul', 'zookeeper', 'kubernetes', 'fencing', 'stonith'],
-];
 
 /** Returns why the choice cannot be applied to the scenario, or null. */
 export function objectionTo(choice: Choice, current: Current): string | null {
@@ -30,9 +25,9 @@ export function objectionTo(choice: Choice, current: Current): string | null {
     return 'with several primaries, only instances, disks and pool sizes can vary';
   if (storage === 'local' && replicas === 0 && waitsForStandby(commit))
     return `commit level ${commit} needs a standby`;
-  if (storage === 'rds' && replicas > 2) return 'RDS Multi-AZ has at most two standbys';
   const manager = storage === current.storage ? current.manager : null;
-  const isImposed = manager !== 'patroni' && !LEAVE_STANDBY_NAMES.includes(manager);
+  const rules = RULES.find(({ section }) => section === manager);
+  const isImposed = rules !== undefined && !rules.synchronous && !rules.leavesStandbyNames;
   if (
     storage === 'local' &&
     isImposed &&
@@ -48,86 +43,61 @@ export function applyTopology(
   choice: Choice,
   options: TopologyOptions,
 ): void {
-  const servers = applyReplicas(values, current, choice.replicas);
-  const hasNewManager = applyStorage(values, current, choice, options);
-  applyCommit(values, current, choice, hasNewManager);
-  if (hasNewManager || choice.storage !== current.storage) followPrimary(values, current);
-  if (choice.poolSize > 0) applyPoolSize(values, current, choice.poolSize);
-  const readable = servers.filter((_, index) => index !== 1 || !hasIdleStandby(choice));
-  const isRouted = replaceReaders(values, current, readable);
+  const wiring = wiringOf(values);
+  const primary = current.primary.name;
+  const standbys = applyReplicas(wiring, current, choice.replicas);
+  const hasNewManager = applyHosting(wiring, current, choice, options);
+  applyCommit(wiring, current, choice, hasNewManager);
+  if (hasNewManager || choice.storage !== current.storage) reconnectToPrimary(wiring, primary);
+  if (choice.poolSize > 0) applyPoolSize(wiring, current, choice.poolSize);
+  const readable = [primary, ...wiring.readable(standbys)];
+  const isRouted = applyReaders(wiring, current, choice, readable);
   if (options.servesReads && !isRouted && readable.length > 1)
-    routeReads(values, current, readable);
+    spreadReads(wiring, current, readable);
 }
 
-/** The first standby of an RDS Multi-AZ instance or of AlloyDB accepts no connections. */
-function hasIdleStandby({ storage, replicas }: Choice): boolean {
-  return (storage === 'rds' && replicas === 1) || storage === 'alloydb';
-}
-
-/** Removes the last standbys or adds some in the next zones. Returns all servers, primary first. */
-function applyReplicas(values: Values, { run, primary }: Current, wanted: number): string[] {
+/** Removes the last standbys or adds some in the next zones. Returns the standbys. */
+function applyReplicas(wiring: Wiring, { run, primary }: Current, wanted: number): string[] {
   const { scenario } = run;
-  const entries = mapAt(values, 'servers');
+  const entries = wiring.servers;
   const standbys = [...scenario.servers.values()].filter(({ standbyOf }) => standbyOf !== null);
   for (const { name, group } of standbys.slice(wanted).reverse()) {
     const left = standbys.slice(0, wanted).filter((each) => group && each.group === group).length;
     if (left > 0) mapAt(entries, group!)['replicas'] = left;
     else remove(entries, group ?? name);
   }
-  const names = [primary.name, ...standbys.slice(0, wanted).map(({ name }) => name)];
+  const names = standbys.slice(0, wanted).map(({ name }) => name);
   const { region } = scenario.network.zones.get(primary.zone)!;
   const zones = [...scenario.network.zones.values()].filter((zone) => zone.region === region);
   const first = zones.findIndex(({ name }) => name === primary.zone);
-  const own = mapAt(entries, primary.group ?? primary.name);
-  const machine = scenario.hosts.get(primary.host)!.host;
-  const host = entriesAt(values, 'hosts').find(([name]) => name === machine)?.[1];
-  const hardware = own['hardware'] ?? host?.['hardware'];
-  while (names.length <= wanted) {
-    const name = freeName(`replica${names.length}`, [...scenario.hosts.keys(), ...names]);
-    entries[name] = {
-      zone: zones[(first + names.length) % zones.length]!.name,
-      standby_of: primary.name,
-      ...(hardware !== undefined && { hardware }),
-      ...(own['postgresql'] !== undefined && { postgresql: { ...(own['postgresql'] as Values) } }),
-    };
-    names.push(name);
+  for (let number = names.length + 1; number <= wanted; number++) {
+    const name = freeName(`replica${number}`, [...scenario.hosts.keys()]);
+    names.push(wiring.addStandbyIn(zones[(first + number) % zones.length]!.name, name));
   }
   return names;
 }
 
 /** Sets the storage kind and the HA manager that goes with it. Returns whether it added one. */
-function applyStorage(
-  values: Values,
+function applyHosting(
+  wiring: Wiring,
   current: Current,
   { storage, replicas }: Choice,
   { needsFailover }: TopologyOptions,
 ): boolean {
   const isMoved = storage !== current.storage;
   if (!isMoved && replicas === current.replicas && !needsFailover) return false;
-  if (isMoved) {
-    remove(values, ...HA_SECTIONS, 'neon');
-    for (const [, server] of entriesAt(values, 'servers')) remove(server, 'storage', 'tags');
-  }
-  if (storage === 'neon' || storage === 'alloydb')
-    mapAt(values, 'servers', current.primary.group ?? current.primary.name)['storage'] ??= {
-      kind: storage,
-    };
-  if (storage === 'neon') return false;
-  const section = storage === 'local' ? 'patroni' : storage;
-  if (replicas === 0 && storage !== 'aurora') {
-    remove(values, 'rds', 'alloydb');
-    return false;
-  }
-  const hasManager = MANAGERS.some(({ name }) => name in values);
-  const isWanted = storage !== 'local' || needsFailover || (isMoved && current.manager !== null);
-  if (!hasManager && isWanted) values[section] = {};
-  if (storage === 'rds' && 'rds' in values)
-    mapAt(values, 'rds')['deployment'] = replicas === 1 ? 'instance' : 'cluster';
-  return !hasManager && isWanted;
+  if (isMoved) removeHosting(wiring);
+  const hadManager = hasManager(wiring);
+  const { manage } = hostingOf(storage);
+  const isWanted = replicas > 0 && (needsFailover || (isMoved && current.manager !== null));
+  if (manage && (!hadManager || current.manager === storage))
+    manage(wiring, replicas, current.replicas);
+  else if (!hadManager && isWanted) wiring.usual('addManager')(wiring);
+  return !hadManager && hasManager(wiring);
 }
 
 function applyCommit(
-  values: Values,
+  { values, present }: Wiring,
   current: Current,
   { storage, commit, replicas }: Choice,
   hasNewManager: boolean,
@@ -146,16 +116,55 @@ function applyCommit(
   // Without synchronous standbys the default, `on`, is a local commit.
   if (commit !== 'local') settings['synchronous_commit'] = commit;
   if (keepsNames) return;
-  if ('patroni' in values) {
-    const patroni = mapAt(values, 'patroni');
-    remove(patroni, 'synchronous_mode', 'synchronous_node_count');
-    if (waits) patroni['synchronous_mode'] = 'on';
-    else remove(patroni, 'synchronous_mode_strict');
-  } else if (waits) settings['synchronous_standby_names'] = 'ANY 1 (*)';
+  const manager = present.find((each) => each.synchronous);
+  if (manager) manager.synchronous!.set(mapAt(values, manager.section), waits);
+  else if (waits) settings['synchronous_standby_names'] = 'ANY 1 (*)';
 }
 
-function applyPoolSize(values: Values, current: Current, size: number): void {
-  if (current.poolSize === null) addPooler(values, current);
-  for (const [, pooler] of entriesAt(values, 'pgbouncer')) pooler['default_pool_size'] = size;
-  for (const [, pooler] of entriesAt(values, 'odyssey')) pooler['pool_size'] = size;
+/** Resizes the scenario's pools, or puts one pooler in front of the primary. */
+function applyPoolSize(wiring: Wiring, { run, primary, poolSize }: Current, size: number): void {
+  if (poolSize === null) {
+    const direct = wiring
+      .outgoing()
+      .filter((each) => each.key !== 'reads' && wiring.leadsTo(primary.name, each));
+    const target = direct[0] ? wiring.targetsAt(direct[0])[0]! : primary.name;
+    const groups = [...run.scenario.workload.clients.values()];
+    const sessions = groups.reduce((sum, { count }) => sum + count, 0);
+    const pooled = wiring.usual('addPooler')(wiring, target, { size, sessions });
+    for (const connection of direct) wiring.connect(connection, pooled);
+  }
+  for (const { section, poolSizeKey: key } of wiring.present)
+    if (key) for (const [, pooler] of entriesAt(wiring.values, section)) pooler[key] = size;
+}
+
+/** Updates the scenario's own read routing, and returns whether it has any. */
+function applyReaders(wiring: Wiring, current: Current, choice: Choice, readable: string[]) {
+  const { servers, groups } = current.run.scenario;
+  const all = (name: unknown, test: (server: string) => boolean) =>
+    groups.get(name as string)?.every(test) === true;
+  // A connection string may name an idle standby for the time after a failover.
+  const stays = (name: unknown) =>
+    choice.storage === current.storage && (name as string) in wiring.servers;
+  return replaceReaders(wiring, {
+    primary: current.primary.name,
+    added: readable.filter((name) => !servers.has(name)),
+    isGone: (name) =>
+      current.isOneCluster && !stays(name) && all(name, (each) => !readable.includes(each)),
+    isStandby: (name) => all(name, (each) => servers.get(each)!.standbyOf !== null),
+  });
+}
+
+/** Spreads the read-only transactions of the primary's clients over `reads`. */
+function spreadReads(wiring: Wiring, current: Current, reads: string[]): void {
+  const routes = new Map<string, string>();
+  for (const [name, owner] of entriesAt(wiring.values, 'workload', 'clients')) {
+    const connection = { owner, key: 'connect' };
+    const { run } = current.run.scenario.workload.clients.get(name)!;
+    const hasReads = run.some(({ transaction }) => current.readers.includes(transaction));
+    if (!hasReads || !wiring.leadsTo(current.primary.name, connection)) continue;
+    const writes = wiring.targetsAt(connection)[0]!;
+    if (!routes.has(writes))
+      routes.set(writes, wiring.usual('addRoute')(wiring, { writes, reads }));
+    wiring.connect(connection, routes.get(writes)!);
+  }
 }

@@ -1,4 +1,5 @@
 /** Says what limits the trust in a search's result, and what the winner gives up. */
+import { hostingOf } from '../../components/wiring/catalog.ts';
 import { findDisk } from '../../hardware/presets/disks.ts';
 import { formatBytes, formatPercent } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
@@ -121,7 +122,7 @@ export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candid
   const { run, result } = confirmed![0]!;
   const { choice, load } = winner;
   const { instance, disk, memoryBytes } = machineOf(run, plan.current.primary.name);
-  const isSeparated = choice.storage === 'aurora' || choice.storage === 'neon';
+  const isSeparated = hostingOf(choice.storage).isTooFastAtSaturation === true;
   const { cycleShare = 1 } = winner.confirmation ?? {};
   const isEphemeral =
     instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';

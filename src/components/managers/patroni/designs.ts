@@ -7,7 +7,7 @@ import { MILLISECOND } from '../../../kernel/time.ts';
 import { SELF_MANAGED } from '../../wiring/hosting.ts';
 import { addPrimaryRecord, addReaderRecord } from '../../wiring/records.ts';
 import { CannotWire, type Design, type Endpoints, type WiringRules } from '../../wiring/rules.ts';
-import { mapAt, type Values } from '../../wiring/values.ts';
+import { mapAt, remove, type Values } from '../../wiring/values.ts';
 import type { Wiring } from '../../wiring/wiring.ts';
 
 /** Regions that are nearer than this round trip may share a disaster. */
@@ -92,6 +92,18 @@ export const wiring: WiringRules = {
   section: 'patroni',
   designs: [asynchronous, synchronous, twoRegions],
   keptKeys: ['version', 'ttl', 'loop_wait', 'retry_timeout', 'maximum_lag_on_failover'],
+  purchase: 'Patroni with etcd, for failover',
+  addManager({ values }) {
+    values['patroni'] = {};
+  },
+  synchronous: {
+    isOn: ({ patroni }) => (patroni?.settings.synchronous_mode ?? 'off') !== 'off',
+    set(section, isOn) {
+      remove(section, 'synchronous_mode', 'synchronous_node_count');
+      if (isOn) section['synchronous_mode'] = 'on';
+      else remove(section, 'synchronous_mode_strict');
+    },
+  },
   prepareReplica({ servers }, name) {
     mapAt(servers, name)['tags'] = { nofailover: true, nosync: true };
   },
