@@ -1,4 +1,4 @@
-/** Changes who replaces a lost primary, and keeps the scenario's other parts. */
+/** Changes the HA manager or service, and keeps the scenario's other parts. */
 import { fencing } from '../fencing/definition.ts';
 import { highAvailability } from '../high-availability.ts';
 import { MANAGERS } from '../managers/catalog.ts';
@@ -10,9 +10,16 @@ export function hasManager({ values }: Wiring): boolean {
   return MANAGERS.some(({ name }) => name in values);
 }
 
-/** Removes the HA manager or service, with its DCS, its fencing and its storage. */
-export function removeHosting({ values, present }: Wiring): void {
+/**
+ * Removes the HA manager or service, with its DCS, its fencing and its storage. The clients of its
+ * endpoints connect to `primary` instead.
+ */
+export function removeHosting(wiring: Wiring, primary: string): void {
+  const { values, present } = wiring;
   const services = present.filter((each) => each.recoversPrimary).map(({ section }) => section);
+  const isOfService = (target: string) => services.some((each) => target.startsWith(`${each}.`));
+  for (const each of wiring.connections())
+    if (wiring.targetsAt(each).some(isOfService)) wiring.connect(each, primary);
   remove(
     values,
     ...services,

@@ -54,7 +54,7 @@ export class Wiring {
   get zone(): string {
     const { zone, host } = mapAt(this.servers, this.primary);
     const ofHost = entriesAt(this.values, 'hosts').find(([name]) => name === host)?.[1]['zone'];
-    return String(zone ?? ofHost ?? Object.keys(this.allZones())[0]);
+    return String(zone ?? ofHost ?? naturalEntries(this.allZones())[0]![0]);
   }
 
   get region(): string {

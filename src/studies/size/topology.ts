@@ -86,7 +86,7 @@ function applyHosting(
 ): boolean {
   const isMoved = storage !== current.storage;
   if (!isMoved && replicas === current.replicas && !needsFailover) return false;
-  if (isMoved) removeHosting(wiring);
+  if (isMoved) removeHosting(wiring, current.primary.name);
   const hadManager = hasManager(wiring);
   const { manage } = hostingOf(storage);
   const isWanted = replicas > 0 && (needsFailover || (isMoved && current.manager !== null));
