@@ -17,12 +17,15 @@ import { ROOT, sourceFile, sourceFiles } from './helpers/source.ts';
 const SOURCES = sourceFiles('src');
 
 /** Sections that are also ordinary words. They count only as a key of a scenario's values. */
-const ORDINARY = ['cache', 'shards', 'prices', 'routing'];
+const ORDINARY = ['cache', 'shards', 'prices', 'routing', 'fencing'];
 
-/** Returns the components' sections that the code names. An instance's provider is hardware. */
+/** Imports, an instance's provider, the name of a metric, and an example in a message. */
+const NOT_SECTIONS = /from '[^']+'|provider [!=]== '\w+'|\.value\('[^']+'|such as \w+/g;
+
+/** Returns the components' sections that the code names. */
 function sectionsNamedIn(files) {
   return files.flatMap(({ path, uncommented }) => {
-    const code = uncommented.replace(/from '[^']+'|provider [!=]== '\w+'/g, '');
+    const code = uncommented.replace(NOT_SECTIONS, '');
     const isNamed = (name) =>
       new RegExp(
         ORDINARY.includes(name)
