@@ -1,4 +1,4 @@
-/** Writes the browser scripts, the course and PGlite's data directory into `dist/assets`. */
+/** Writes the browser scripts, the player's data and PGlite's data directory into `dist/assets`. */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -22,6 +22,7 @@ export async function writeAssets(): Promise<void> {
   await writeScripts();
   await writeCourse();
   await writeEmptyCluster();
+  await writeDesignForm();
 }
 
 async function writeScripts(): Promise<void> {
@@ -51,6 +52,29 @@ async function writeCourse(): Promise<void> {
     packSource({ file, text: readFileSync(file, 'utf8') }),
   );
   writeFileSync(new URL('course.json', ASSETS), JSON.stringify(course));
+}
+
+/** Starts PGlite only if no earlier build has planned the same request. */
+async function writeDesignForm(): Promise<void> {
+  const { designForm }: typeof import('../../src/player/designs/form.ts') =
+    await built('player/designs/form.js');
+  const { referenceRequest }: typeof import('../../src/player/designs/plans.ts') =
+    await built('player/designs/plans.js');
+  const { Plans }: typeof import('../../src/sql/planner/plans.ts') =
+    await built('sql/planner/plans.js');
+  const keep = resolve(root, 'dist/plan-cache');
+  const start = async () => {
+    const { startPglite }: typeof import('../../src/sql/planner/pglite.ts') =
+      await built('sql/planner/pglite.js');
+    return startPglite();
+  };
+  const plans = new Plans({ folders: [keep], keep, start }, new Map());
+  const request = referenceRequest();
+  if (plans.lookUp(request) === undefined) await plans.make();
+  const planned = plans.lookUp(request)!;
+  if (!planned.ok) throw new Error(`the typical application: ${planned.errors[0]!.message}`);
+  const form = designForm({ request, answer: planned.answer });
+  writeFileSync(new URL('design-form.json', ASSETS), JSON.stringify(form));
 }
 
 /** Stores the data directory of a new database, unless an earlier build has done so. */

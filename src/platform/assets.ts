@@ -7,8 +7,11 @@ export type Script = 'report' | 'player' | 'player-worker';
 export const ROOT = new URL('../../', import.meta.url);
 export const ASSETS = new URL('dist/assets/', ROOT);
 
-/** Returns a bundled script, the style sheets that it imports, or the course's scenarios. */
-export function asset(name: `${Script}.${'js' | 'css'}` | 'course.json'): string {
+/** The course's scenarios, and the data of the form that compares designs. */
+type Data = 'course.json' | 'design-form.json';
+
+/** Returns a bundled script, the style sheets that it imports, or data for the player. */
+export function asset(name: `${Script}.${'js' | 'css'}` | Data): string {
   return readFileSync(new URL(name, ASSETS), 'utf8');
 }
 

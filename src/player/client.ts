@@ -1,4 +1,5 @@
 /** The page's side of the protocol: reads the embedded data and runs simulations in workers. */
+import type { ComparisonReply, ComparisonRequest } from './designs/protocol.ts';
 import {
   DATA_ID,
   type PackedScenario,
@@ -8,6 +9,9 @@ import {
   type WorkerReply,
   type WorkerRequest,
 } from './protocol.ts';
+
+/** The kinds of reply after which a worker is idle. */
+const LAST_REPLIES = ['finished', 'compared', 'invalid', 'problems'];
 
 /** Workers without a run. Their code is loaded already. */
 const idle: Worker[] = [];
@@ -26,15 +30,32 @@ export function startRun(
   run: RunRequest,
   onReply: (reply: WorkerReply) => void,
 ): () => void {
+  return start({ scenario, run }, onReply);
+}
+
+/** Starts a comparison of designs in a worker. Returns a function that cancels it. */
+export function startComparison(
+  request: ComparisonRequest,
+  onReply: (reply: ComparisonReply) => void,
+): () => void {
+  return start(request, onReply);
+}
+
+type Problems = Extract<WorkerReply, { kind: 'problems' }>;
+
+function start<Reply extends WorkerReply | ComparisonReply>(
+  request: WorkerRequest | ComparisonRequest,
+  onReply: (reply: Reply | Problems) => void,
+): () => void {
   const worker = idle.pop() ?? newWorker();
   let isRunning = true;
   const cancel = () => {
     if (isRunning) worker.terminate();
     isRunning = false;
   };
-  worker.onmessage = ({ data }: MessageEvent<WorkerReply>) => {
+  worker.onmessage = ({ data }: MessageEvent<Reply>) => {
     if (!isRunning) return;
-    if (data.kind === 'finished' || data.kind === 'problems') {
+    if (LAST_REPLIES.includes(data.kind)) {
       isRunning = false;
       idle.push(worker);
     }
@@ -45,7 +66,7 @@ export function startRun(
     cancel();
     onReply({ kind: 'problems', problems: [`The simulator stopped: ${message ?? 'no reason'}`] });
   };
-  worker.postMessage({ scenario, run } satisfies WorkerRequest);
+  worker.postMessage(request);
   return cancel;
 }
 

@@ -2,6 +2,7 @@
 import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
 import type { Topology } from '../report/topology/model.ts';
 import type { Planned } from '../sql/compile/request.ts';
+import type { DesignForm } from './designs/protocol.ts';
 import type { Frame } from './frame-model.ts';
 
 /** The ids of the page's elements: the player's root, `PlayerData` and the worker's source. */
@@ -20,6 +21,8 @@ export interface PlayerData {
   readonly variants: readonly string[];
   /** The seed from the command line; null means each variant's own. */
   readonly seed: number | null;
+  /** Absent unless the page is the course. */
+  readonly designForm?: DesignForm;
 }
 
 /** A scenario with everything that running it needs. It names no files. */
@@ -130,7 +133,7 @@ export interface RunStart {
   readonly saved: { readonly file: string; readonly text: string };
 }
 
-/** The only message to the worker. A run is cancelled by terminating the worker. */
+/** Asks the worker for a run. It is cancelled by terminating the worker. */
 export interface WorkerRequest {
   readonly scenario: PackedScenario;
   readonly run: RunRequest;

@@ -56,7 +56,8 @@ export function coursePage({ variant, set, seed }: PageOptions, io: Io): Page {
     return wrong('--variant, --set and --seed need a scenario: pgherd play FILE');
   const scenarios: PackedScenario[] = JSON.parse(asset('course.json'));
   const data = { version: io.version, scenarios, lessons: LESSONS, variants: [], seed: null };
-  return { ok: true, html: render(data), inputs: courseFiles(io.scenarios) };
+  const designForm = JSON.parse(asset('design-form.json'));
+  return { ok: true, html: render({ ...data, designForm }), inputs: courseFiles(io.scenarios) };
 }
 
 /** Returns the paths of the lessons' scenarios in the folder of bundled scenarios. */

@@ -1,8 +1,9 @@
-/** The course: the list of lessons, and the lesson that the address's fragment names. */
+/** The course: the list of lessons, and the lesson or form that the address's fragment names. */
 import { h } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { prepareWorkers } from '../client.ts';
 import type { Lesson, PlayerData } from '../protocol.ts';
+import { DESIGNS_FRAGMENT, DesignsView } from './designs-view.ts';
 import { LessonView } from './lesson-view.ts';
 
 /** The index of the choice that the student made, by lesson id. */
@@ -18,11 +19,14 @@ export function Course({ data }: { readonly data: PlayerData }) {
     return () => removeEventListener('hashchange', onChange);
   }, []);
   const lesson = data.lessons.find(({ id }) => `#${id}` === fragment);
+  const form = fragment.split('/')[0] === DESIGNS_FRAGMENT ? data.designForm : undefined;
   useEffect(() => {
-    document.title = lesson ? `${lesson.title} · pgherd course` : 'pgherd course';
+    const ofCourse = lesson ? `${lesson.title} · pgherd course` : 'pgherd course';
+    document.title = form ? 'Compare designs · pgherd' : ofCourse;
     if (!lesson) prepareWorkers(2);
-  }, [lesson]);
-  if (!lesson) return lessonList(data.lessons, predictions);
+  }, [lesson, form]);
+  if (form) return h(DesignsView, { data, form, fragment });
+  if (!lesson) return lessonList(data, predictions);
   return h(LessonView, {
     key: lesson.id,
     data,
@@ -32,7 +36,7 @@ export function Course({ data }: { readonly data: PlayerData }) {
   });
 }
 
-function lessonList(lessons: readonly Lesson[], predictions: Predictions) {
+function lessonList({ lessons, designForm }: PlayerData, predictions: Predictions) {
   const item = ({ id, title, question }: Lesson, index: number) =>
     h(
       'li',
@@ -55,6 +59,14 @@ function lessonList(lessons: readonly Lesson[], predictions: Predictions) {
       'Each lesson asks a question. Choose an answer, watch two simulated clusters side by side, ',
       'then change a setting or crash a server yourself.',
     ),
+    designForm &&
+      h(
+        'a',
+        { href: DESIGNS_FRAGMENT, class: 'to-designs' },
+        h('span', { class: 'number', 'aria-hidden': true }, '→'),
+        h('b', null, 'Compare designs for your own load'),
+        h('span', { class: 'why' }, 'Hardware, latency, downtime and cost of each, in one table.'),
+      ),
     h('ol', null, lessons.map(item)),
   );
 }

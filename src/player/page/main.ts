@@ -8,8 +8,9 @@ import './player.css';
 import './transport.css';
 import './dock.css';
 import './course.css';
+import './designs.css';
 
 const data = readPlayerData();
 const root = document.getElementById(ROOT_ID)!;
 root.replaceChildren();
-render(h(data.lessons.length > 0 ? Course : ScenarioView, { data }), root);
+render(data.lessons.length > 0 ? h(Course, { data }) : h(ScenarioView, { data }), root);

@@ -1,5 +1,5 @@
 /** The page of `pgherd play FILE`: one variant, or two side by side. */
-import { h } from 'preact';
+import { type ComponentChildren, h } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { PlayerData } from '../protocol.ts';
 import { Dock } from './dock.ts';
@@ -10,7 +10,15 @@ import { SideView } from './side-view.ts';
 import { usePlayback } from './use-playback.ts';
 import { button, Panel, select } from './widgets.ts';
 
-export function ScenarioView({ data }: { readonly data: PlayerData }) {
+interface ScenarioProps {
+  readonly data: PlayerData;
+  /** The initial speed, if not the default for the run's duration. */
+  readonly speed?: number;
+  /** Links for the header. */
+  readonly nav?: ComponentChildren;
+}
+
+export function ScenarioView({ data, speed, nav }: ScenarioProps) {
   const scenario = data.scenarios[0]!;
   const { variants, lessonHtml } = scenario;
   const optionsOf = (variant: string): SideOptions => ({
@@ -20,7 +28,10 @@ export function ScenarioView({ data }: { readonly data: PlayerData }) {
     seed: data.seed,
   });
   const playback = usePlayback(data.variants.map(optionsOf), true);
-  useEffect(() => playback.setPlaying(!matchMedia('(prefers-reduced-motion)').matches), []);
+  useEffect(() => {
+    if (speed !== undefined) playback.setSpeed(speed);
+    playback.setPlaying(!matchMedia('(prefers-reduced-motion)').matches);
+  }, []);
   const { sides } = playback;
 
   const toggleSecond = () => {
@@ -54,6 +65,7 @@ export function ScenarioView({ data }: { readonly data: PlayerData }) {
       'header',
       null,
       h('h1', { title }, title),
+      nav,
       button('Side by side', toggleSecond, { 'aria-pressed': sides.length > 1 }),
     ),
     h('div', { class: 'stage' }, sides.map(sideView)),

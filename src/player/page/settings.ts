@@ -1,11 +1,10 @@
 /** The form that changes a setting, the list of the user's changes, and saving them. */
 import { type ComponentChildren, h } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RunStart } from '../protocol.ts';
 import type { Change } from './changes.ts';
 import type { Playback } from './playback.ts';
 import type { Side } from './side.ts';
-import { badge, button, clockText, problemList, select } from './widgets.ts';
+import { badge, button, clockText, download, problemList, select } from './widgets.ts';
 
 /** The entry of the list of settings that lets the user type any path. */
 const OTHER = '';
@@ -132,12 +131,4 @@ export function saveButton({ recording }: Side) {
     class: 'save',
     disabled: !recording,
   });
-}
-
-function download({ file, text }: RunStart['saved']): void {
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([text], { type: 'application/yaml' }));
-  link.download = file;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }

@@ -1,6 +1,7 @@
 /** Small parts that several views use. */
 import { type ComponentChildren, h, type VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import type { RunStart } from '../protocol.ts';
 
 /** Formats a simulated time as `1:05.250`, or `2:01:05.250` from an hour on. */
 export function clockText(seconds: number): string {
@@ -35,6 +36,14 @@ export function badge(index: number): VNode {
 export function problemList(problems: readonly string[], id?: string): VNode {
   const lines = problems.map((problem) => h('p', null, problem));
   return h('div', { id, class: 'problems bad', role: 'alert' }, lines) as VNode;
+}
+
+export function download({ file, text }: RunStart['saved']): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([text], { type: 'application/yaml' }));
+  link.download = file;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
 
 interface PanelProps {

@@ -1,0 +1,140 @@
+/** Answers the form's question as `pgherd compare --designs` does. It needs no DOM. */
+import { savedDesignText } from '../../report/designs/scenario-text.ts';
+import {
+  answerText,
+  comparisonRows,
+  questionText,
+  reasonLines,
+  TABLE_NOTE,
+} from '../../report/designs/wording.ts';
+import { topologyOf } from '../../report/topology/topology.ts';
+import { type LoadOptions, loadScenario } from '../../run/load.ts';
+import { knownMetric } from '../../scenario/checks/metric-names.ts';
+import { type Planned, type PlanRequest, requestText } from '../../sql/compile/request.ts';
+import { applicationScenario } from '../../studies/designs/application.ts';
+import { compareDesigns } from '../../studies/designs/compare.ts';
+import { FAILURE_VARIANT } from '../../studies/designs/figures.ts';
+import {
+  readData,
+  readDesigns,
+  readLoad,
+  readReads,
+  readRegion,
+} from '../../studies/designs/question.ts';
+import type { ComparedDesign, DesignComparison } from '../../studies/designs/result.ts';
+import { localSimulator } from '../../studies/local-simulator.ts';
+import type { Simulator } from '../../studies/simulator.ts';
+import { CannotSize } from '../../studies/size/plan.ts';
+import { packScenario } from '../pack.ts';
+import { messageOf } from '../prepare.ts';
+import { derivedPlans } from './plans.ts';
+import type {
+  BuiltDesign,
+  ComparisonAnswer,
+  ComparisonReply,
+  ComparisonRequest,
+  FieldProblems,
+  Question,
+  ReferencePlans,
+} from './protocol.ts';
+
+type Send = (reply: ComparisonReply) => void;
+
+export async function answerQuestion(request: ComparisonRequest, send: Send): Promise<void> {
+  const { question, plans } = request;
+  const options: LoadOptions = { knownMetric, plans: (wanted) => derivedPlans(plans, wanted) };
+  const read = readQuestion(question, options);
+  if (!read.ok) return send({ kind: 'invalid', fields: read.fields });
+  const { run, designs, application } = read;
+  const local = localSimulator(options);
+  let [step, runs] = ['', 0];
+  const report = (name: string) => {
+    step = name;
+    send({ kind: 'progress', step, runs });
+  };
+  const simulator: Simulator = {
+    ...local,
+    async simulate(requests) {
+      const results = [];
+      for (const each of requests) {
+        results.push(...(await local.simulate([each])));
+        runs++;
+        report(step);
+      }
+      return results;
+    },
+  };
+  try {
+    const found = await compareDesigns(run, simulator, { designs, application, onStep: report });
+    send({ kind: 'compared', answer: answerOf(found, plans) });
+  } catch (thrown) {
+    if (!(thrown instanceof CannotSize)) throw thrown;
+    send({ kind: 'problems', problems: thrown.problems.map(messageOf) });
+  }
+}
+
+/** Returns the question's values and its run, or the problems of all wrong fields. */
+function readQuestion(question: Question, options: LoadOptions) {
+  const values = {
+    designs: readDesigns(question.designs.join(',')),
+    load: readLoad(question.load.trim()),
+    reads: readReads(question.reads.trim()),
+    data: readData(question.data.trim()),
+    region: readRegion(question.region.trim()),
+  };
+  const invalid = (fields: FieldProblems) => ({ ok: false, fields }) as const;
+  const { designs, load, reads, data, region } = values;
+  if (!(designs.ok && load.ok && reads.ok && data.ok && region.ok)) {
+    const wrong = Object.entries(values).flatMap(([key, v]) => (v.ok ? [] : [[key, v.why]]));
+    return invalid(Object.fromEntries(wrong));
+  }
+  const application = {
+    load: load.value,
+    reads: reads.value,
+    dataBytes: data.value,
+    region: region.value,
+  };
+  const slo = question.requirements.split('\n').flatMap((line) => line.trim() || []);
+  const text = JSON.stringify({ ...applicationScenario(application), ...(slo[0] && { slo }) });
+  const loaded = loadScenario(text, options);
+  if (loaded.ok)
+    return { ok: true, run: loaded.runs[0]!, designs: designs.value, application } as const;
+  const problems = loaded.problems.map(messageOf).join('\n');
+  if (slo.length === 0) throw new Error(problems);
+  return invalid({ requirements: problems });
+}
+
+function answerOf(comparison: DesignComparison, plans: ReferencePlans): ComparisonAnswer {
+  const built = comparison.designs.filter(({ scenario }) => scenario !== null);
+  return {
+    question: questionText(comparison),
+    answer: answerText(comparison),
+    rows: comparisonRows(comparison),
+    reasons: reasonLines(comparison),
+    assumptions: [TABLE_NOTE, ...comparison.assumptions],
+    warnings: comparison.warnings,
+    designs: built.map((design) => builtDesign(design, plans)),
+  };
+}
+
+/** Packs the file that the user can save, so that the player runs the same scenario. */
+function builtDesign(design: ComparedDesign, reference: ReferencePlans): BuiltDesign {
+  const { name, summary } = design;
+  const used = new Map<string, Planned>();
+  const plans = (wanted: PlanRequest) => {
+    const planned = derivedPlans(reference, wanted);
+    used.set(requestText(wanted), planned);
+    return planned;
+  };
+  const saved = { file: `${name}.yaml`, text: savedDesignText(design) };
+  const loaded = loadScenario(saved.text, { file: saved.file, plans });
+  if (!loaded.ok) throw new Error(loaded.problems.map(messageOf).join('\n'));
+  return {
+    name,
+    summary,
+    topology: topologyOf(loaded.scenario),
+    saved,
+    scenario: packScenario(loaded.runs, [...used]),
+    failure: FAILURE_VARIANT,
+  };
+}

@@ -1,0 +1,29 @@
+/** Lists the choices of the form, so that the page's own script needs none of the simulator. */
+import { ADDITIONS, DESIGNS } from '../../components/wiring/catalog.ts';
+import { pricedRegions } from '../../hardware/presets/region-prices.ts';
+import { MIB } from '../../hardware/sizes.ts';
+import { writeShare, writeSize } from '../../scenario/units.ts';
+import { DEFAULT_APPLICATION } from '../../studies/designs/question.ts';
+import { rateText } from '../../studies/load.ts';
+import type { DesignForm, Offer, ReferencePlans } from './protocol.ts';
+
+const FIRST_DESIGNS = ['single', 'rds-multi-az', 'aurora', 'patroni'];
+
+export function designForm(plans: ReferencePlans): DesignForm {
+  const { load, reads, dataBytes, region } = DEFAULT_APPLICATION;
+  const offer = ({ name, summary }: Offer): Offer => ({ name, summary });
+  return {
+    designs: DESIGNS.map(offer),
+    additions: ADDITIONS.map(offer),
+    regions: pricedRegions,
+    initial: {
+      designs: FIRST_DESIGNS,
+      load: rateText(load),
+      reads: writeShare(reads),
+      data: writeSize(dataBytes, MIB),
+      region,
+      requirements: '',
+    },
+    plans,
+  };
+}

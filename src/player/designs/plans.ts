@@ -1,0 +1,65 @@
+/**
+ * Derives the typical application's plans without a planner. Its statements are index lookups,
+ * whose plans have the same shape and row estimates at any data size, with or without shards.
+ */
+import { loadScenario } from '../../run/load.ts';
+import type { PlanNode } from '../../sql/compile/plan.ts';
+import type { Planned, PlanRequest, StatementRequest } from '../../sql/compile/request.ts';
+import { applicationScenario } from '../../studies/designs/application.ts';
+import { DEFAULT_APPLICATION } from '../../studies/designs/question.ts';
+import type { ReferencePlans } from './protocol.ts';
+
+/** Returns the request that the build has Postgres answer. It has every transaction. */
+export function referenceRequest(): PlanRequest {
+  const requests: PlanRequest[] = [];
+  const values = applicationScenario({ ...DEFAULT_APPLICATION, reads: 0.5 });
+  loadScenario(JSON.stringify(values), { plans: (request) => void requests.push(request) });
+  return requests[0]!;
+}
+
+/** Returns the reference's plans with the request's statistics and values. Costs are unchanged. */
+export function derivedPlans(reference: ReferencePlans, wanted: PlanRequest): Planned {
+  const { request: known, answer } = reference;
+  const indexes = wanted.statements.map(({ sql }) =>
+    known.statements.findIndex((each) => each.sql === sql),
+  );
+  if (indexes.includes(-1) || shapeOf(wanted) !== shapeOf(known)) return NOT_DERIVABLE;
+  const statements = indexes.map((index, position) => {
+    const plans = answer.statements[index]!;
+    const { samples } = known.statements[index]!;
+    const custom = wanted.statements[position]!.samples.map((sample, i) =>
+      withValues(plans.custom[i]!, samples[i]!, sample),
+    );
+    return { ...plans, custom };
+  });
+  return { ok: true, answer: { ...answer, facts: wanted.facts, statements } };
+}
+
+const NOT_DERIVABLE: Planned = {
+  ok: false,
+  errors: [
+    {
+      at: { kind: 'schema' },
+      offset: -1,
+      message: 'this needs a new query plan; use `pgherd compare --designs`',
+      detail: null,
+      hint: null,
+    },
+  ],
+};
+
+/** Serializes the parts of a request that could give an index lookup another plan. */
+function shapeOf({ schema, migrations, partitions, version, settings }: PlanRequest): string {
+  const methods = settings.filter(([name]) => /^enable_.*(scan|join|loop)$/.test(name));
+  return JSON.stringify([schema, migrations, partitions, version, methods]);
+}
+
+type Sample = StatementRequest['samples'][number];
+
+/** Replaces the parameter values in the expressions of a custom plan. */
+function withValues(plan: PlanNode, before: Sample, after: Sample): PlanNode {
+  const replaced = (number: string) => after[before.indexOf(number)] ?? number;
+  return JSON.parse(JSON.stringify(plan), (_, value) =>
+    typeof value === 'string' ? value.replace(/\b\d+\b/g, replaced) : value,
+  );
+}

@@ -1,0 +1,71 @@
+/** The data of the form that compares designs, and its messages between page and worker. */
+import type { Topology } from '../../report/topology/model.ts';
+import type { PlanAnswer, PlanRequest } from '../../sql/compile/request.ts';
+import type { PackedScenario, RunStart } from '../protocol.ts';
+
+/** Postgres's answer for all transactions of the typical application, at one data size. */
+export interface ReferencePlans {
+  readonly request: PlanRequest;
+  readonly answer: PlanAnswer;
+}
+
+export interface Offer {
+  readonly name: string;
+  readonly summary: string;
+}
+
+/** The fields of the form, as the user wrote them. */
+export interface Question {
+  /** Names such as `aurora+pooler`. */
+  readonly designs: readonly string[];
+  readonly load: string;
+  readonly reads: string;
+  readonly data: string;
+  readonly region: string;
+  /** Checks as in `slo`, one on each line. */
+  readonly requirements: string;
+}
+
+/** The reason why each wrong field is wrong. */
+export type FieldProblems = { readonly [Field in keyof Question]?: string };
+
+export interface DesignForm {
+  readonly designs: readonly Offer[];
+  readonly additions: readonly Offer[];
+  readonly regions: readonly string[];
+  readonly initial: Question;
+  readonly plans: ReferencePlans;
+}
+
+export interface ComparisonRequest {
+  readonly question: Question;
+  readonly plans: ReferencePlans;
+}
+
+/** A comparison in the words of the command line. All text is plain. */
+export interface ComparisonAnswer {
+  readonly question: string;
+  readonly answer: string;
+  /** The header, then one row for each of `designs`. */
+  readonly rows: readonly (readonly string[])[];
+  readonly reasons: readonly string[];
+  readonly assumptions: readonly string[];
+  readonly warnings: readonly string[];
+  /** The designs that could be built. */
+  readonly designs: readonly BuiltDesign[];
+}
+
+export interface BuiltDesign extends Offer {
+  readonly topology: Topology;
+  readonly saved: RunStart['saved'];
+  readonly scenario: PackedScenario;
+  /** The variant of `scenario` in which the primary fails. */
+  readonly failure: string;
+}
+
+/** Any number of `progress` replies come first; each of the others ends the comparison. */
+export type ComparisonReply =
+  | { readonly kind: 'progress'; readonly step: string; readonly runs: number }
+  | { readonly kind: 'invalid'; readonly fields: FieldProblems }
+  | { readonly kind: 'compared'; readonly answer: ComparisonAnswer }
+  | { readonly kind: 'problems'; readonly problems: string[] };

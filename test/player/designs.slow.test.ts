@@ -1,0 +1,127 @@
+/** The form that compares designs. PGlite's own plans are the oracle for the derived ones. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, expect, test, vi } from 'vitest';
+import { applyDesign } from '../../src/components/wiring/apply.ts';
+import { parseDesign } from '../../src/components/wiring/catalog.ts';
+import { GIB } from '../../src/hardware/sizes.ts';
+import { formatRoughSeconds } from '../../src/kernel/format.ts';
+import { asset } from '../../src/platform/assets.ts';
+import { answerQuestion } from '../../src/player/designs/compare.ts';
+import { derivedPlans } from '../../src/player/designs/plans.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
+import { ask } from '../../src/sql/planner/ask.ts';
+import { applicationScenario, DISTRIBUTION } from '../../src/studies/designs/application.ts';
+import { openPage, startBrowser } from '../helpers/browser.ts';
+import { planningServer } from '../helpers/planning-server.ts';
+import { PGHERD } from '../helpers/program.ts';
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
+
+const { plans: reference, initial } = JSON.parse(asset('design-form.json'));
+const server = planningServer();
+const folder = mkdtempSync(join(tmpdir(), 'pgherd-form-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const withoutCosts = (value) =>
+  JSON.parse(JSON.stringify(value, (key, each) => (key.endsWith(' Cost') ? undefined : each)));
+
+/** Returns a short scenario of the typical application, and its plans from both sources. */
+async function planned(design, size, reads, settings) {
+  const region = 'us-east-1';
+  const values = applicationScenario({ load: 100, reads, dataBytes: size * GIB, region });
+  if (design === 'citus') values.workload.distribute = { ...DISTRIBUTION };
+  applyDesign(values, parseDesign(design));
+  Object.assign(values.postgresql, settings);
+  const simulation = { buffer_sample: '16MB' };
+  const text = JSON.stringify({ ...values, duration: '2s', warmup: '0s', simulation });
+  const requests = [];
+  loadScenario(text, { plans: (request) => void requests.push(request) });
+  const real = await ask(server(), requests[0]);
+  return { text, real, derived: derivedPlans(reference, requests[0]) };
+}
+
+test.each([
+  ['single', 10_240, 0, { random_page_cost: 1.1, effective_cache_size: '700GB' }],
+  ['aurora', 200, 1, { effective_cache_size: '512MB' }],
+  ['citus', 1, 0.3, {}],
+])('derived plans differ from real ones only in cost: %s, %d GB', async (...question) => {
+  const { real, derived } = await planned(...question);
+  expect(real.ok).toBe(true);
+  expect(withoutCosts(derived)).toEqual(withoutCosts(real));
+});
+
+test('derived plans give the digest and the figures of real ones', async () => {
+  const { text, ...answers } = await planned('single', 1, 0.8, {});
+  const runWith = (answer) => simulate(loadScenario(text, { plans: () => answer }).runs[0]);
+  const [real, derived] = [runWith(answers.real), runWith(answers.derived)];
+  expect(real.metrics['latency.count']).toBeGreaterThan(50);
+  expect([derived.digest, derived.metrics]).toEqual([real.digest, real.metrics]);
+});
+
+test('no plan is derived for other SQL, or without index scans', () => {
+  const { request } = reference;
+  const statements = [{ sql: 'SELECT 1', types: [], samples: [] }];
+  const settings = request.settings.map(([k, v]) => [k, k === 'enable_indexscan' ? 'off' : v]);
+  expect(derivedPlans(reference, { ...request, statements }).ok).toBe(false);
+  expect(derivedPlans(reference, { ...request, settings }).ok).toBe(false);
+});
+
+test.each([
+  [{ designs: ['aurora+pooler+pooler'] }],
+  [{ load: 'fast', reads: '120%', data: '1MB', region: 'mars' }],
+  [{ requirements: 'commits.lsot == 0' }],
+])('each wrong field gets its own explanation: %j', async (wrong) => {
+  const replies = [];
+  const question = { ...initial, ...wrong };
+  await answerQuestion({ question, plans: reference }, (reply) => replies.push(reply));
+  expect(replies.map(({ kind }) => kind)).toEqual(['invalid']);
+  expect(Object.keys(replies[0].fields)).toEqual(Object.keys(wrong));
+});
+
+test('the exported page compares, saves and plays a design', async () => {
+  const file = join(folder, 'course.html');
+  execFileSync(process.execPath, [PGHERD, 'play', '--export', file], { stdio: 'pipe' });
+  const browser = await startBrowser();
+  try {
+    const { page, problems } = await openPage(browser, pathToFileURL(file).href);
+    page.setDefaultTimeout(90_000);
+    const press = (name) => page.getByRole('button', { name, exact: true }).click();
+    await page.getByRole('link', { name: 'Compare designs' }).click();
+    await press('Compare');
+    await page.getByRole('status').getByText('sizing').waitFor();
+    await press('Cancel');
+    for (const _ of initial.designs.slice(1)) await press('Remove design 1');
+    await page.getByLabel('Design 1', { exact: true }).selectOption('rds-multi-az');
+    await page.getByLabel('Add to design 1').selectOption('replica');
+    await page.getByLabel('Load').fill('20/s');
+    await page.getByLabel('Data size').fill('lots');
+    await page.getByLabel('Requirements').fill('commits.lost == 0\n');
+    await press('Compare');
+    expect(await page.locator('.field.data [role=alert]').textContent()).toContain('200GB');
+    await page.getByLabel('Data size').fill('1GB');
+    await press('Compare');
+    const answer = await page.locator('.conclusion').textContent();
+    expect(answer).toContain('rds-multi-az+replica meets the requirements');
+    expect(await page.getByRole('img', { name: 'Topology' }).count()).toBe(1);
+
+    const [saved] = await Promise.all([page.waitForEvent('download'), press('Save as scenario')]);
+    const plans = (wanted) => derivedPlans(reference, wanted);
+    const { runs } = loadScenario(readFileSync(await saved.path(), 'utf8'), { plans });
+    const failure = simulate(runs[1]);
+    const cells = await page.getByRole('cell').allTextContents();
+    expect(cells).toContain(formatRoughSeconds(failure.metrics['outage.write']));
+
+    await press('Play the failover');
+    expect(await page.locator('.digest').textContent()).toBe(failure.digest);
+    await page.getByRole('link', { name: 'Back to the comparison' }).click();
+    expect(await page.locator('.conclusion').textContent()).toBe(answer);
+    expect(problems).toEqual([]);
+  } finally {
+    await browser.close();
+  }
+});
