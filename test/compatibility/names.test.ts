@@ -13,6 +13,7 @@ const RELEASES = [
   'surface-c3607046',
   'surface-d0f6d8b8',
   'surface-3ffb60ad',
+  'surface-c4119937',
 ];
 
 describe.each(RELEASES.map((name) => `v1/${name}.json`))('%s', (file) => {
