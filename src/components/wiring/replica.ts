@@ -32,6 +32,7 @@ function addManualFailover(wiring: Wiring): void {
   wiring.values['on_call'] = {};
   const toPrimary = wiring
     .connections()
+    .filter(({ owner, key }) => wiring.clients.includes(owner) || key !== 'reads')
     .filter((each) => wiring.targetsAt(each).join() === wiring.primary);
   if (toPrimary.length === 0) return;
   followPrimary(wiring, toPrimary);
