@@ -12,6 +12,7 @@ const design: Design = {
   hosting: {
     kind: 'neon',
     name: 'Neon',
+    homeClouds: ['aws', 'azure'],
     series: () => ['m7g.*'],
     sells: ({ vcpus, memoryBytes }) => memoryBytes === 4 * GIB * vcpus && vcpus <= MOST_UNITS,
     sellsShapes: true,

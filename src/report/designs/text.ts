@@ -1,4 +1,5 @@
 /** Renders a comparison of designs for the terminal. */
+import { counted } from '../../kernel/format.ts';
 import type { DesignComparison } from '../../studies/designs/result.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { type Style, table, wrap } from '../terminal/style.ts';
@@ -15,7 +16,7 @@ export function renderComparison(given: DesignComparison, style: Style): string 
   const more = warnings.length - MOST_WARNINGS;
   const warned = [
     ...warnings.slice(0, MOST_WARNINGS).map((text) => `warning: ${text}`),
-    ...(more > 0 ? [`${more} more warnings are in --json and --html`] : []),
+    ...(more > 0 ? [`--json and --html have ${counted(more, 'more warning')}`] : []),
   ];
   const blocks = [
     wrap(answerText(comparison), style.width).map(style.strong),

@@ -1,5 +1,6 @@
 /** The sentences and the table of a comparison of designs, for the terminal and for pages. */
 import {
+  counted,
   formatBytes,
   formatPercent,
   formatRoughSeconds,
@@ -37,17 +38,31 @@ export function answerText(comparison: DesignComparison): string {
     .filter(({ status }) => status === 'meets')
     .sort((a, b) => (a.figures.monthly ?? Infinity) - (b.figures.monthly ?? Infinity));
   const [cheapest] = fit;
-  if (cheapest === undefined) return `No design is known to be one that ${goal}.`;
-  const rank = fit.length > 1 ? 'is the cheapest design that' : 'is the only design that';
-  const lead = designs.length > 1 ? `${rank} ${goal}` : goal;
+  const isOpen = designs.some(({ status }) => status === 'undecided');
+  if (!designs.some(isBuilt)) return 'No design can be built.';
+  if (cheapest === undefined)
+    return isOpen ? `Short runs cannot tell whether a design ${goal}.` : `No design ${goal}.`;
+  const rank = `is the ${fit.length > 1 ? 'cheapest' : 'only'} design that`;
+  const lead = designs.length > 1 ? `${rank} ${isOpen ? 'clearly ' : ''}${goal}` : goal;
   const first = `${cheapest.name} ${lead}, at ${monthly(cheapest)}; ${afterFailure(cheapest)}.`;
   const recovers = ({ figures }: Built) => figures.recovery === 'by itself';
   const safe = fit.find((each) => recovers(each) && !each.figures.lostCommits);
   const better = safe ?? fit.find(recovers);
   if (better === undefined || better === cheapest) return first;
-  const claim = safe ? 'recovers by itself and loses no commit' : 'recovers by itself';
-  const down = formatRoughSeconds(better.figures.downtime ?? 0);
+  const claim =
+    safe?.figures.lostCommits === 0
+      ? 'recovers by itself and loses no commit'
+      : 'recovers by itself';
+  const down = formatDowntime(better.figures.downtime ?? 0);
   return `${first} The cheapest that ${claim} is ${better.name}: ${monthly(better)}, ${down} down.`;
+}
+
+/** The probe cannot time less than a second, and whole minutes would blur 100 s and 149 s. */
+function formatDowntime(seconds: number): string {
+  if (seconds < 1) return 'under 1 s';
+  return seconds >= 100 && seconds < 300
+    ? `${formatWhole(seconds)} s`
+    : formatRoughSeconds(seconds);
 }
 
 const dollars = (amount: number | null) =>
@@ -57,11 +72,11 @@ const monthly = ({ figures }: Built) => `${dollars(figures.monthly)} a month`;
 
 function afterFailure({ figures: { recovery, downtime, lostCommits } }: Built): string {
   const down = {
-    'by itself': `is down for ${formatRoughSeconds(downtime ?? 0)}`,
+    'by itself': `is down for ${formatDowntime(downtime ?? 0)}`,
     'with its host': 'is down until that host returns',
     never: 'does not recover',
   }[recovery];
-  const loss = lostCommits ? ` and loses ${formatWhole(lostCommits)} commits` : '';
+  const loss = lostCommits ? ` and loses ${counted(lostCommits, 'commit')}` : '';
   return `if its primary fails, it ${down}${loss}`;
 }
 
@@ -97,7 +112,7 @@ function latencyText(latency: Latency | null): string {
 
 function downtimeText({ downtime, recovery }: DesignFigures): string {
   if (recovery === 'never') return 'no recovery';
-  return downtime === null ? '–' : formatRoughSeconds(downtime);
+  return downtime === null ? '–' : formatDowntime(downtime);
 }
 
 /** Returns why each design that does not meet everything does not. */

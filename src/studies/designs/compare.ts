@@ -39,6 +39,10 @@ const FAILURE_LEAD_SECONDS = 0.5;
 /** Warnings of a short run that the comparison allows for itself. */
 const ALLOWED_FOR = ['before-checkpoint', 'estimated-write-back', 'unused-definition'];
 
+const COLD_CACHE =
+  'the cache is still filling in so short a run, so the figures show its cost but little of its ' +
+  'benefit; --save the design and run it with a longer `warmup` and `duration`';
+
 interface Entry {
   readonly name: string;
   readonly parts: DesignName;
@@ -130,22 +134,30 @@ function resultOf({ name, parts, search, failure, refusal }: Entry, seed: number
   return { ...named, status: 'unavailable', reason: refusal, ...blank };
 }
 
-/** Gives each warning once, after the designs that it concerns unless it concerns all. */
+/**
+ * Gives each warning once, after the designs that it concerns unless it concerns all. Those about
+ * the comparison itself come first, because the terminal shows only a few.
+ */
 function warningsOf(entries: readonly Entry[]): Warning[] {
   const built = entries.filter(({ refusal }) => refusal === undefined);
-  const byText = new Map<string, { warning: Warning; names: string[] }>();
+  const own: [string, Warning][] = [];
+  const ofRuns: [string, Warning][] = [];
   for (const { name, search } of built) {
-    const notes = [...search.notes].map((text): Warning => ({ code: 'assumed-value', text }));
-    const measured = search.best.trials.flatMap(({ result }) => codedWarnings(result));
-    for (const warning of [...notes, ...measured]) {
-      if (ALLOWED_FOR.includes(warning.code)) continue;
-      const { names = [] } = byText.get(warning.text) ?? {};
-      byText.set(warning.text, { warning, names: [...new Set([...names, name])] });
+    for (const text of search.notes) own.push([name, { code: 'assumed-value', text }]);
+    for (const warning of search.best.trials.flatMap(({ result }) => codedWarnings(result))) {
+      if (warning.code === 'cold-cache') own.push([name, { ...warning, text: COLD_CACHE }]);
+      else if (!ALLOWED_FOR.includes(warning.code)) ofRuns.push([name, warning]);
     }
   }
-  return [...byText.values()].map(({ warning, names }) =>
-    names.length === built.length && built.length > 1
-      ? warning
-      : { ...warning, text: `${names.join(', ')}: ${warning.text}` },
-  );
+  const byText = new Map<string, { warning: Warning; names: string[] }>();
+  for (const [name, warning] of [...own, ...ofRuns]) {
+    const { names = [] } = byText.get(warning.text) ?? {};
+    byText.set(warning.text, { warning, names: [...new Set([...names, name])] });
+  }
+  return [...byText.values()].map(({ warning, names }) => {
+    const prefix = `${names.join(', ')}: `;
+    const isOfAll = names.length === built.length && built.length > 1;
+    const text = isOfAll || warning.text.startsWith(prefix) ? warning.text : prefix + warning.text;
+    return { ...warning, text };
+  });
 }

@@ -104,7 +104,7 @@ function failureFigures({
   return {
     downtime,
     recovery: all.exceeds(`outage.${kind}.ongoing`) ? 'never' : ended,
-    lostCommits: all.value('commits.lost'),
+    lostCommits: kind === 'write' ? all.value('commits.lost') : null,
   };
 }
 

@@ -12,8 +12,10 @@ import { cpuSpeedOf } from '../../hardware/presets/cpu-speeds.ts';
 import { findDisk, type VolumeSize } from '../../hardware/presets/disks.ts';
 import type { Instance } from '../../hardware/presets/instances.ts';
 import { brokenRdsRules, stripedByRds } from '../../hardware/presets/rds-volumes.ts';
+import { cloudOf } from '../../hardware/presets/region-prices.ts';
 import { diskSpec, lastingRate, volumeMonthlyPrice } from '../../hardware/presets/volume.ts';
 import { GIB, MIB } from '../../hardware/sizes.ts';
+import { formatBytes } from '../../kernel/format.ts';
 import { writeSize } from '../../scenario/units.ts';
 import { diskOf, withoutDisk } from '../size/hardware.ts';
 import type { DiskChoice } from '../size/result.ts';
@@ -56,6 +58,23 @@ export function purchasesOf(
       return hosting.hasVolume ? withVolumes(bare, needs.dataBytes) : [bare];
     })
     .sort((a, b) => a.price - b.price);
+}
+
+/** Returns where the machines on sale fall short of what a comparison says that it assumes. */
+export function caveatsOf(hosting: Hosting, region: string, memoryBytes: number): string[] {
+  const { name, homeClouds } = hosting;
+  const cloud = cloudOf(region);
+  const most = Math.max(...instancesOnSale(hosting, region).map((each) => each.memoryBytes));
+  const elsewhere =
+    `${name} is not sold in ${region}; its figures assume that the application moves with it ` +
+    'to another cloud';
+  const tooSmall =
+    `the data in use needs ${formatBytes(memoryBytes)} of memory, but the largest machine tried ` +
+    `has ${formatBytes(most)}, so reads depend on the storage`;
+  return [
+    ...(cloud !== null && homeClouds?.includes(cloud) === false ? [elsewhere] : []),
+    ...(memoryBytes > most ? [tooSmall] : []),
+  ];
 }
 
 /** A volume gets faster by provisioning, or where that is not sold, by size. */

@@ -57,6 +57,7 @@ export interface DesignFigures {
   readonly downtime: number | null;
   /** Whether that outage lasted until the failed host returned, or never ended. */
   readonly recovery: 'by itself' | 'with its host' | 'never';
+  /** Null if nothing writes. */
   readonly lostCommits: number | null;
   readonly monthly: number | null;
   readonly bill: NonNullable<RunResult['bill']>;

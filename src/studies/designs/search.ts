@@ -6,7 +6,7 @@ import { applyDesign, wiringOf } from '../../components/wiring/apply.ts';
 import type { DesignName } from '../../components/wiring/catalog.ts';
 import { CannotWire, type Design } from '../../components/wiring/rules.ts';
 import { mapAt, type Values } from '../../components/wiring/values.ts';
-import { formatPercent } from '../../kernel/format.ts';
+import { counted, formatBytes, formatPercent } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
@@ -18,7 +18,7 @@ import { isSteady } from '../size/requirements.ts';
 import { unsustained } from '../size/sustained.ts';
 import { changesTo, copyOf } from '../size/values.ts';
 import { diskDemand, isDevice, utilizations, withWriteBack } from '../utilization.ts';
-import { buy, type Purchase, purchasesOf } from './purchases.ts';
+import { buy, caveatsOf, type Purchase, purchasesOf } from './purchases.ts';
 import { errorShareOf, type Subject } from './subject.ts';
 
 /** A purchase with its runs, one for each peak. */
@@ -68,6 +68,7 @@ export class DesignSearch {
       dataBytes: subject.dataBytes / shards,
     };
     this.purchases = purchasesOf(hosting, region, needs);
+    for (const note of caveatsOf(hosting, region, needs.memoryBytes)) this.notes.add(note);
   }
 
   /** The cheapest attempt that meets everything, or else the one that came nearest. */
@@ -81,6 +82,10 @@ export class DesignSearch {
 
   /** Returns the next runs to simulate; none if the search is over. Throws `CannotWire`. */
   async next(simulator: Simulator): Promise<Run[]> {
+    if (this.purchases.length === 0) {
+      const data = formatBytes(this.subject.dataBytes);
+      throw new CannotWire(`no volume on sale holds ${data} of data with room to grow`);
+    }
     const purchase = this.choose();
     const runs: Run[] = [];
     for (const window of purchase ? this.subject.windows : []) {
@@ -150,7 +155,7 @@ export class DesignSearch {
     workload['distribute'] = { ...distribute };
     if (drops.length > 0) workload['migrations'] = [workload['migrations'] ?? [], drops].flat();
     const keys = Object.entries(distribute).filter(([, column]) => column !== 'reference');
-    const dropped = drops.length > 0 ? `, and drops ${drops.length} foreign keys` : '';
+    const dropped = drops.length > 0 ? `, and drops ${counted(drops.length, 'foreign key')}` : '';
     const columns = keys.map((key) => key.join('.')).join(', ');
     if (isGuess) this.notes.add(`guesses the distribution columns ${columns}${dropped}`);
   }

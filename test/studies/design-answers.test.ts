@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { parseDesign } from '../../src/components/wiring/catalog.ts';
+import { answerText, comparisonRows } from '../../src/report/designs/wording.ts';
+import { caveatsOf } from '../../src/studies/designs/purchases.ts';
+
+const GIB = 1024 ** 3;
+const caveats = (name, region, bytes) => caveatsOf(parseDesign(name).design.hosting, region, bytes);
+
+test.each([
+  ['alloydb', 'eu-west-1', 1],
+  ['alloydb', 'us-central1', 0],
+  ['neon', 'us-central1', 1],
+  ['neon', 'eu-west-1', 0],
+  ['patroni', 'us-central1', 0],
+])('%s in %s has %i caveats about its cloud', (name, region, count) => {
+  expect(caveats(name, region, GIB)).toHaveLength(count);
+});
+
+test('data in use that fits no machine is reported', () => {
+  expect(caveats('neon', 'eu-west-1', 500 * GIB)).toEqual([expect.stringMatching(/500 GB/)]);
+});
+
+const design = (name, status, own = {}) => ({
+  name,
+  status,
+  checks: [{}],
+  figures: {
+    ...{ servers: 1, machine: 'm', readLatency: null, writeLatency: null, headroom: null },
+    ...{ monthly: 100, downtime: 30, recovery: 'by itself', lostCommits: 0, ...own },
+  },
+});
+
+test('the answer does not rule out a design that is undecided', () => {
+  const answer = (...statuses) =>
+    answerText({ designs: statuses.map((status, i) => design(`d${i}`, status)) });
+  expect(answer('meets', 'misses')).toContain('the only design that meets');
+  expect(answer('meets', 'undecided')).toContain('the only design that clearly meets');
+  expect(answer('misses', 'misses')).toMatch(/^No design meets/);
+  expect(answer('misses', 'undecided')).toContain('cannot tell');
+});
+
+test('a load without writes gets no promise about commits', () => {
+  const designs = [
+    design('lone', 'meets', { monthly: 50, recovery: 'with its host', lostCommits: null }),
+    design('pair', 'meets', { lostCommits: null }),
+  ];
+  expect(answerText({ designs })).toContain('recovers by itself is pair');
+});
+
+test('downtimes on both sides of two minutes differ in the table', () => {
+  const designs = [105, 140].map((downtime) => design('d', 'meets', { downtime }));
+  const [header, ...rows] = comparisonRows({ designs });
+  expect(rows.map((row) => row[header.indexOf('downtime')])).toEqual(['105 s', '140 s']);
+});
