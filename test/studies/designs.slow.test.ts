@@ -43,6 +43,23 @@ test('the figures are those of its saved scenario, and the checks decide', async
   ]);
 });
 
+test('a hot row limits the headroom, and is named if it stops a design', async () => {
+  const text = `
+duration: 5s
+servers: {main: {}}
+workload:
+  pgbench: {scale: 1}
+  clients:
+    app: {count: 10, rate: 2000/s, run: tpcb-like}
+`;
+  const options = { designs: ['rds'] };
+  const found = await compareDesigns(loadScenario(text).runs[0], localSimulator(), options);
+  const [{ status, reason, figures }] = found.designs;
+  expect([status, figures.busiest]).toEqual(['overloaded', 'row locks']);
+  expect(reason).toContain('row locks');
+  expect(figures.headroom).toBeLessThan(1.25);
+});
+
 test('the command needs no file, and its application has the size that was asked for', () => {
   const question = ['--designs', 'single', '--load', '20/s', '--data', '3GB'];
   const outputs = ['--save', 'out', '--json', 'all.json', '--html', 'all.html'];
@@ -54,7 +71,7 @@ test('the command needs no file, and its application has the size that was asked
   const saved = pgherd('run', 'out/single.yaml', '--base-only', '--json', '-');
   const [{ metrics }] = JSON.parse(saved.stdout).runs;
   expect(metrics['cost.monthly']).toBe(figures.monthly);
-  const sizes = Object.entries(metrics).filter(([name]) => /tables\..*bytes\.max$/.test(name));
+  const sizes = Object.entries(metrics).filter(([name]) => /tables\.\w+\.bytes\.max$/.test(name));
   const bytes = sizes.reduce((sum, [, value]) => sum + value, 0);
   expect(bytes / (3 * 1024 ** 3)).toBeCloseTo(1, 1);
 });

@@ -29,7 +29,7 @@ const ORDERS_PER_CUSTOMER = 20;
 const LINES_PER_ORDER = 3;
 const PRODUCTS = 20_000;
 /** A customer with all orders, lines and index entries. A test checks it against a run. */
-const BYTES_PER_CUSTOMER = 20_150;
+const BYTES_PER_CUSTOMER = 17_050;
 /** The sessions are enough for transactions that take this long. */
 const LONGEST_SECONDS = 0.02;
 const FEWEST_SESSIONS = 10;

@@ -5,6 +5,7 @@ import { counted } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
 import type { ComparisonResult } from '../../measure/result.ts';
+import { isLock } from '../../measure/utilization/resources.ts';
 import { isMap } from '../../scenario/expand/expansion.ts';
 import { writeSize } from '../../scenario/units.ts';
 import { decidingResult } from '../confirmation.ts';
@@ -65,7 +66,8 @@ function loadFigures({ purchase, trials }: Attempt) {
   const { servers } = run.scenario;
   const { instance, cores, memoryBytes } = machineOf(run, [...servers.keys()][0]!);
   const [busiest] = trials
-    .flatMap((each) => utilizations(each.run, each.result).filter(isDevice))
+    .flatMap((each) => utilizations(each.run, each.result))
+    .filter((each) => isDevice(each) || isLock(each))
     .sort((a, b) => b.utilization - a.utilization);
   return {
     servers: servers.size,

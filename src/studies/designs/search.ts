@@ -17,7 +17,7 @@ import { problemsText, type Trial } from '../size/candidate.ts';
 import { isSteady } from '../size/requirements.ts';
 import { unsustained } from '../size/sustained.ts';
 import { changesTo, copyOf } from '../size/values.ts';
-import { diskDemand, isDevice, utilizations, withWriteBack } from '../utilization.ts';
+import { bottleneck, diskDemand, isDevice, utilizations, withWriteBack } from '../utilization.ts';
 import { buy, caveatsOf, type Purchase, purchasesOf } from './purchases.ts';
 import { errorShareOf, type Subject } from './subject.ts';
 
@@ -221,7 +221,7 @@ function otherOverload(trial: Trial, { errorShare }: Subject): string | null {
     return `${formatPercent(errorShareOf(trial))} of its transactions fail${code}`;
   }
   const full = utilizations(run, result).find((r) => isDevice(r) && r.utilization > SATURATED);
-  return full
-    ? `${full.name} is ${formatPercent(full.utilization)} busy`
-    : unsustained(run, result);
+  if (full) return `${full.name} is ${formatPercent(full.utilization)} busy`;
+  const [why, limit] = [unsustained(run, result), bottleneck(run, result)];
+  return why && limit && limit.utilization >= SATURATED ? `${why}, limited by ${limit.name}` : why;
 }
