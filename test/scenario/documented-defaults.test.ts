@@ -32,7 +32,8 @@ citus:
   workload: {distribute: {pgbench_accounts: aid}, clients: {x: {connect: x}}}
 shards:
   servers: {x: {}, y: {}}
-  shards: {by: hash, key: aid, servers: [x], residency: {}, rebalance: {at: 1s, to: [x, y]}}
+  shards: {by: hash, key: aid, servers: [x], residency: {}, rebalance: {at: 1s, to: [x, y]},
+    pool: {size: 2}}
   workload: {clients: {x: {}}}
 neon:
   network: {zones: {a: r, b: r, c: r}}

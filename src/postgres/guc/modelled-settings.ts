@@ -101,7 +101,7 @@ export const MODELLED = {
   vacuum_truncate: 'boolean',
   default_statistics_target: 'number',
   data_checksums: 'boolean',
-  wal_segment_size: 'number',
+  wal_segment_size: 'bytes',
   default_transaction_read_only: 'boolean',
   default_transaction_isolation: 'string',
   wal_log_hints: 'boolean',

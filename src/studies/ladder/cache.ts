@@ -1,11 +1,12 @@
 /** The caching step: a cache-aside cache for rows that are read by their key. */
-import { addition } from '../../components/cache/addition.ts';
+import { ADDITIONS } from '../../components/wiring/catalog.ts';
 import type { LadderStep } from './step.ts';
 import { readersOf, rewired } from './topology.ts';
 
 export const cache: LadderStep = {
   name: 'cache',
   propose(run) {
+    const addition = ADDITIONS.find(({ name }) => name === cache.name)!;
     if (run.scenario.caches.size > 0) return 'there is already a cache';
     if (readersOf(run.scenario).length === 0) return 'there are no read-only transactions to cache';
     const proposal = {
