@@ -143,8 +143,7 @@ describe('errors and warnings with several clusters', () => {
     expect(refusal(text(ETCD, across))).toContain('different clusters');
   });
 
-  it('refuses managers that run only one', () => {
-    expect(refusal(text('orchestrator: {}', ''))).toContain('two clusters under orchestrator');
+  it('refuses a witness, which belongs to one', () => {
     expect(refusal(text('repmgr: {witness: {zone: c}}', ''))).toContain('a witness belongs');
   });
 

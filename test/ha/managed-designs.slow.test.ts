@@ -212,7 +212,7 @@ describe('what the services always do', () => {
 
   it('wal_segment_size is a power of two, and the same in a cluster', () => {
     const refusal = (...given) => JSON.stringify(simulate(load(minimal(...given)).runs[0]).refused);
-    expect(refusal('postgresql: {wal_segment_size: 24MB}')).toContain('power of two');
+    expect(problems(minimal('postgresql: {wal_segment_size: 24MB}'))[0]).toContain('power of two');
     const servers = '{pg1: {postgresql: {wal_segment_size: 32MB}}, pg2: {standby_of: pg1}}';
     expect(refusal('', servers)).toContain('the same wal_segment_size');
   });

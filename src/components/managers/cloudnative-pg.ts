@@ -203,7 +203,6 @@ export const cloudNativePg: Manager<typeof sections, CloudNativePgSpec, Service>
       isOnCandidates: true,
       includesPrimary: false,
     },
-  clustersObjection: () => null,
   build: buildCloudNativePg,
   recoveryDelays: cloudNativePgDelays,
   causes: (spec) => ({

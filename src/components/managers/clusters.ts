@@ -2,7 +2,7 @@
 import type { Scenario } from '../../scenario/model.ts';
 import type { Finding, WarningFinding } from '../../scenario/problem.ts';
 import { managedPrimaries } from '../../scenario/resolve/managed-cluster.ts';
-import { MANAGERS, managerOf } from './catalog.ts';
+import { managerOf } from './catalog.ts';
 import type { ManagerSite, RunningManager } from './manager.ts';
 
 /** Builds the scenario's HA manager, which must exist. `sites` has one entry per cluster. */
@@ -34,10 +34,7 @@ export function clusterRefusals(scenario: Scenario): Finding[] {
   const { manager, spec } = managerOf(scenario);
   const [first, second] = managedPrimaries(scenario.servers);
   if (!manager || !second) return [];
-  const able = MANAGERS.filter((each) => each.clustersObjection).map(({ name }) => name);
-  const objection = manager.clustersObjection
-    ? manager.clustersObjection(spec, scenario)
-    : `two clusters under ${manager.name} are not implemented, only under ${able.join(', ')}`;
+  const objection = manager.clustersObjection?.(spec, scenario) ?? null;
   if (objection === null) return [];
   if (scenario.citus !== null && manager.hosting !== undefined && manager.hosting !== 'own')
     return [{ path: ['citus'], why: objection, atKey: true }];

@@ -76,10 +76,7 @@ export interface Manager<
   leaderKey?(spec: Spec): { readonly ttl: Nanoseconds; readonly renewal: Nanoseconds };
   /** Whether it guarantees that a failover loses no acknowledged commit. */
   isLossless?(spec: Spec): boolean;
-  /**
-   * Returns why it cannot run several clusters with these settings, or null if it can. Without this
-   * hook a second cluster is refused, as it must be if `build` returns controls.
-   */
+  /** Returns why it cannot run several clusters with these settings, or null if it can. */
   clustersObjection?(spec: Spec, scenario: Scenario): string | null;
   /** Creates and starts its models for one cluster. The servers are running already. */
   build?(site: ManagerSite, spec: Spec, scenario: Scenario): RunningManager;

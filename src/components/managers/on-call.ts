@@ -51,7 +51,6 @@ export const onCall: Manager<typeof sections, OnCallSpec> = {
   wiring: { section: 'on_call', leavesStandbyNames: true },
   sections,
   resolve: resolveOnCall,
-  clustersObjection: () => null,
   build: buildOnCall,
   causes: (spec) => ({ failover: onCallCauses(spec) }),
   arbitrary: (draw) => ({

@@ -95,7 +95,6 @@ export const orchestrator: Manager<typeof sections, OrchestratorSpec> = {
   wiring: { section: 'orchestrator', leavesStandbyNames: true },
   sections,
   switchesOver: true,
-  clustersObjection: () => null,
   resolve: resolveOrchestrator,
   build: buildOrchestrator,
   recoveryDelays: ({ settings, replicaTimeout }) => [

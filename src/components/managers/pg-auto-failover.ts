@@ -119,7 +119,6 @@ export const autoFailover: Manager<typeof sections, AutoFailoverSpec> = {
   imposedSettings: () => standbyNamesBy('pg_auto_failover', 'number_sync_standbys'),
   arrangeServers: (context, servers) => withoutCascades(context, 'pg_auto_failover', servers),
   resolve: resolveAutoFailover,
-  clustersObjection: () => null,
   build: buildAutoFailover,
   recoveryDelays: autoFailoverDelays,
   causes(spec) {

@@ -17,8 +17,6 @@ export function startFindings(scenario: Scenario): Finding[] {
 
 function segmentSize({ settings, primary }: Server, { servers }: Scenario): string | null {
   const { wal_segment_size: bytes } = settings;
-  if ((bytes & (bytes - 1)) !== 0)
-    return `${named(settings, 'wal_segment_size')} must be a power of two, such as 16MB or 64MB`;
   if (bytes === servers.get(primary)!.settings.wal_segment_size) return null;
   return `is a physical copy of ${primary}, so give both the same wal_segment_size`;
 }

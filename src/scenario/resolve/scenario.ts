@@ -23,7 +23,7 @@ import { checkIntervals } from './intervals.ts';
 import { resolveMeasured } from './measured.ts';
 import { resolveNetwork } from './network.ts';
 import { withParameterGroups } from './parameter-groups.ts';
-import { resolveServers } from './servers.ts';
+import { checkSegmentSizes, resolveServers } from './servers.ts';
 import { withStorage } from './storage.ts';
 import type { Named } from './targets.ts';
 import { resolveWorkload } from './workload/workload.ts';
@@ -74,6 +74,7 @@ function resolveTopology(context: Context, duration: number) {
   const configured = withParameterGroups(context, resolveServers(context, network, hosts), hosts);
   const found = withStorage(context, context.catalog.withUnmanaged(context, configured));
   const { servers, groups } = found;
+  checkSegmentSizes(context, found);
   const targets = new Targets(context, found);
   const components = context.catalog.resolve({
     context,

@@ -298,3 +298,12 @@ export function firstPrimary(servers: ReadonlyMap<string, Server>): string {
   const primary = [...servers.values()].find((s) => s.standbyOf === null && !s.isUnmanaged);
   return primary?.name ?? servers.keys().next().value ?? '';
 }
+
+/** initdb accepts only powers of two. */
+export function checkSegmentSizes({ findings }: Context, { servers }: Servers): void {
+  const odd = [...servers.values()].find(
+    ({ settings: { wal_segment_size: bytes } }) => bytes & (bytes - 1),
+  );
+  const why = 'wal_segment_size must be a power of two, such as 16MB or 64MB';
+  if (odd) findings.problem(['servers', odd.group ?? odd.name], why, { atKey: true });
+}

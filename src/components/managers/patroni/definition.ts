@@ -64,7 +64,6 @@ export const patroni: Manager<typeof sections, Patroni, Service> = {
   },
   leaderKey: ({ settings }) => ({ ttl: settings.ttl, renewal: settings.loop_wait }),
   isLossless: ({ settings }) => settings.synchronous_mode !== 'off',
-  clustersObjection: () => null,
   buildAll: buildPatroni,
   recoveryDelays: (spec, { store }) => failoverDelays(spec, store!),
   causes: causesOf,
