@@ -2,6 +2,8 @@
  * The runs with which a search confirms its answer. A window ends before the first checkpoint or
  * vacuum and shows one seed; a confirmation run includes both, at a bounded cost.
  */
+
+import { mapAt } from '../components/wiring/values.ts';
 import { significant } from '../kernel/format.ts';
 import { SECOND, toSeconds } from '../kernel/time.ts';
 import { read } from '../measure/reading.ts';
@@ -13,7 +15,6 @@ import { writeDuration } from '../scenario/units.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { Changes } from './simulator.ts';
 import { changesTo, copyOf } from './size/values.ts';
-import { mapAt } from '../components/wiring/values.ts';
 import { steadyChanges } from './steady-state.ts';
 import { isBudgetOrFloor, timedWindow, windowSeconds } from './window.ts';
 

@@ -1,8 +1,9 @@
 /** The state in which every study starts its runs (docs/steady-state.md). */
+
+import { entriesAt, mapAt, remove, type Values } from '../components/wiring/values.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { Changes } from './simulator.ts';
 import { changesTo, copyOf } from './size/values.ts';
-import { entriesAt, mapAt, remove, type Values } from '../components/wiring/values.ts';
 
 /** The keys of `start` that describe a state which a lasting load wears off. */
 const TRANSIENT = [

@@ -76,9 +76,10 @@ export function drawFaults(choices: Choices, scenario: Scenario): PlainFault[] {
     const kind = oneOf(choices, KINDS);
     const server = onceIn(choices, 3) ? 'pg1' : oneOf(choices, servers);
     const draw = ARGUMENTS[kind] ?? (onceIn(choices, 2) ? VARIANTS[kind] : undefined);
+    const names = () => (kind === 'zone_outage' ? zones : oneOf(choices, pools));
     const value = draw
       ? draw(choices, server)
-      : drawValue(SHAPES.get(kind)!, choices, new Names(choices, oneOf(choices, pools)));
+      : drawValue(SHAPES.get(kind)!, choices, new Names(choices, names()));
     const lengths = [{ for: `${choices.integer(1, onceIn(choices, 4) ? 500 : half)}ms` }, {}];
     if (onceIn(choices, 4)) lengths.reverse();
     const isRestore = kind === 'restore';

@@ -1,7 +1,5 @@
 /** Helpers for editing a copy of a scenario's values. */
 
-
-
 /** A map of a scenario file. Its sections and their entries are known to be maps. */
 export type Values = Record<string, unknown>;
 

@@ -1,4 +1,6 @@
 /** Fits a scenario to its `measured` section: first the work, then the time. */
+
+import { entriesAt } from '../../components/wiring/values.ts';
 import { significant } from '../../kernel/format.ts';
 import type { Measurements } from '../../scenario/measured-model.ts';
 import type { Machine } from '../../scenario/model.ts';
@@ -7,7 +9,6 @@ import { writeRoughDuration, writeShare } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Changes, Simulator } from '../simulator.ts';
 import { copyOf } from '../size/values.ts';
-import { entriesAt } from '../../components/wiring/values.ts';
 import { type CpuTimes, fitCpuTimes } from './cpu-times.ts';
 import { Locality } from './locality.ts';
 import { callsOf, primaryOf, type Samples } from './samples.ts';

@@ -1,4 +1,6 @@
 /** The runs of a fit or a verification, each at a bounded cost. */
+
+import { mapAt } from '../../components/wiring/values.ts';
 import { SECOND, toSeconds } from '../../kernel/time.ts';
 import type { MeasuredStatement, Measurements } from '../../scenario/measured-model.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -9,7 +11,6 @@ import type { Run } from '../../scenario/variants.ts';
 import { rateText } from '../load.ts';
 import type { Changes, Simulator } from '../simulator.ts';
 import { copyOf } from '../size/values.ts';
-import { mapAt } from '../../components/wiring/values.ts';
 import { type Loaded, loadedOf, primaryOf, type Samples, samplesOf } from './samples.ts';
 
 /** A trial could not be derived from the scenario. */

@@ -1,9 +1,10 @@
 /** Makes a scenario's tables as large as they will be after some days of its load. */
+
+import { mapAt, type Values } from '../../components/wiring/values.ts';
 import { significant } from '../../kernel/format.ts';
 import type { TableStatistics, Workload } from '../../scenario/workload-model.ts';
 import type { Catalog } from '../../sql/compile/tables/catalog.ts';
 import type { Current } from './current.ts';
-import { mapAt, type Values } from '../../components/wiring/values.ts';
 
 type CatalogTable = Catalog['tables'][number];
 

@@ -1,8 +1,8 @@
 /** Copies a run's values for editing, and turns the edited copy into changes. */
 
+import type { Values } from '../../components/wiring/values.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Changes } from '../simulator.ts';
-import { type Values } from '../../components/wiring/values.ts';
 
 export function copyOf({ values }: Run): Values {
   return JSON.parse(JSON.stringify(values)) as Values;
