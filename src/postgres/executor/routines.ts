@@ -59,6 +59,10 @@ export class RoutineRunner {
     this.executor = executor;
   }
 
+  get server(): Executor['server'] {
+    return this.executor.server;
+  }
+
   /** Whether the statement's row changes must go through `changeRow`. */
   intercepts({ verb }: Statement): boolean {
     return this.active !== null && verb !== 'select';

@@ -60,7 +60,7 @@ export function compileScripts(
     new PlannedWorld({ ...answer, catalog }, version, now, commands, managers, layout);
   const world = worldOf(answer.catalog);
   const replanner = new Replanner(answer, world, settings, worldOf);
-  const routines = new RoutineLibrary(answer.routines, world, settings);
+  const routines = new RoutineLibrary(answer.routines, world, settings, replanner);
   const schema = ddlSchema(world);
   let first = 0;
   const compiled = new Map<string, Parsed>();

@@ -20,7 +20,7 @@ import type { PlanningServer } from './pglite.ts';
 import { withViewQueries } from './refresh.ts';
 import { beliefSwitches } from './replans/beliefs.ts';
 import { indexSwitches } from './replans/indexes.ts';
-import { planStates, warnOfRoutines } from './replans/states.ts';
+import { planStates } from './replans/states.ts';
 import { readRoutineCatalog } from './routines/catalog.ts';
 import { RoutinePlanner } from './routines/planner.ts';
 import { planWithRoutines } from './routines/script-statement.ts';
@@ -76,8 +76,7 @@ async function answer(session: PlanningSession, given: PlanRequest): Promise<Pla
   const plan = (index: number) =>
     planWithRoutines(new RoutinePlanner(session, request, contents, routines), index);
   const replanning = { session, request, catalog: indexes.catalog, switches, plan };
-  const replans = switches.length > 0 ? await planStates(replanning, statements) : null;
-  warnOfRoutines(replanning, planner.planned);
+  const replans = switches.length > 0 ? await planStates(replanning, statements, planner) : null;
   return {
     ok: true,
     answer: {

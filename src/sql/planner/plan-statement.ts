@@ -7,6 +7,7 @@ import type {
   StatementPlans,
   StatementRequest,
 } from '../compile/request.ts';
+import type { Catalog } from '../compile/tables/catalog.ts';
 import { quoted } from '../compile/tables/statistics.ts';
 import { parseSql } from '../parse/parser.ts';
 import { addLimits } from './limits.ts';
@@ -16,6 +17,7 @@ import { type Failure, prepare } from './parameters/infer-types.ts';
 import { literalHistograms } from './parameters/literal-ranges.ts';
 import { scaleEstimates } from './parameters/selectivity.ts';
 import { usesIn } from './parameters/uses.ts';
+import { addIndexRows, NO_INDEX_ROWS } from './replans/index-rows.ts';
 import { ownPlan, plansIn } from './routines/explain.ts';
 import type { PlanningSession } from './session.ts';
 
@@ -43,9 +45,10 @@ export async function planStatement(
     if (failure === null) return await planAsWritten(session, statement, { ...tables, now }, at);
   }
   const bound = types.length > 0 ? await bind(session, statement, { ...tables, now }) : null;
-  if (bound !== null && 'draws' in bound) return await planBound(session, statement, bound, at);
+  if (bound !== null && 'draws' in bound)
+    return await planBound(session, tables.catalog, statement, bound, at);
   failure = bound ?? failure ?? (await asWritten());
-  if (failure === null) return await planPrepared(session, statement, at, false);
+  if (failure === null) return await planPrepared(session, tables.catalog, statement, at, false);
   session.error(at, failure.offset, failure.error);
   return null;
 }
@@ -62,7 +65,9 @@ async function planAsWritten(
   const comparisons = node === undefined ? [] : usesIn(node, contents.catalog).comparisons;
   const { commands, notes } = await literalHistograms(session, comparisons, contents);
   if (notes.length > 0) session.warn(at, -1, 'guessed column values', notes.join('; '));
-  return await withStatistics(session, commands, () => planPrepared(session, statement, at, false));
+  return await withStatistics(session, commands, () =>
+    planPrepared(session, contents.catalog, statement, at, false),
+  );
 }
 
 /** Calls `plan` with statistics that hold for one statement only. */
@@ -82,6 +87,7 @@ async function withStatistics<Result>(
 /** Plans a statement whose parameters were given types and values here. */
 async function planBound(
   session: PlanningSession,
+  catalog: Catalog,
   statement: StatementRequest,
   { text, types, samples, draws, statistics, guesses, match }: Bound,
   at: At,
@@ -93,7 +99,7 @@ async function planBound(
   }
   const own = { ...statement, sql: text.sql, types, samples };
   const plans = await withStatistics(session, statistics, () =>
-    planPrepared(session, own, at, true),
+    planPrepared(session, catalog, own, at, true),
   );
   if (plans !== null && match !== undefined) {
     for (const plan of [plans.generic, ...plans.custom]) scaleEstimates(plan, match);
@@ -108,6 +114,7 @@ async function planBound(
  */
 async function planPrepared(
   session: PlanningSession,
+  catalog: Catalog,
   { sql, types, samples, isCursor }: StatementRequest,
   at: At,
   areGuessed: boolean,
@@ -140,6 +147,9 @@ async function planPrepared(
   if (rewritten === null) return null;
   const generic = ownPlan(sql, rewritten);
   addLimits(sql, [generic, ...custom]);
+  if (!(await addIndexRows(session, catalog, [generic, ...custom]))) {
+    session.warn(at, -1, 'the statement', NO_INDEX_ROWS);
+  }
   return { generic, custom, rewritten };
 }
 

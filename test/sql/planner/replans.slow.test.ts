@@ -87,6 +87,65 @@ describe('indexes', () => {
     expectAlike(await measure(workload(before, migrate)), await measure(workload(after, NOTHING)));
   });
 
+  const WIDE = 'ALTER TABLE items ADD note int; CREATE INDEX ON items (owner, note);';
+  const BARE = 'ALTER TABLE items ADD note int;';
+
+  test.each([
+    [WIDE, 'ALTER TABLE items DROP COLUMN note;', BARE],
+    [WIDE, 'ALTER TABLE items RENAME note TO old; ALTER TABLE items DROP old;', BARE],
+    [WIDE, 'BEGIN; ALTER TABLE items DROP COLUMN note; ROLLBACK;', WIDE],
+    [
+      `${WIDE} CREATE VIEW notes AS SELECT note FROM items;`,
+      'DROP VIEW notes; ALTER TABLE items DROP COLUMN note;',
+      BARE,
+    ],
+  ])('the indexes of a dropped column go with it: %s %s', async (before, migrate, after) => {
+    expectAlike(await measure(workload(before, migrate)), await measure(workload(after, NOTHING)));
+  });
+
+  test('writes stop maintaining the index of a dropped column', async () => {
+    const insert = 'INSERT INTO items (shelf) VALUES (1);';
+    const buffers = async (schema, migrate) =>
+      (await measure(workload(schema, migrate, {}, insert))).buffers;
+    const bare = await buffers(BARE, NOTHING);
+    expect(await buffers(WIDE, 'ALTER TABLE items DROP COLUMN note;')).toBeCloseTo(bare, 0);
+    expect(await buffers(WIDE, NOTHING)).toBeGreaterThan(bare + 1);
+  });
+
+  const ROUTINES = `CREATE SCHEMA shop;
+    CREATE VIEW shop.stock AS SELECT * FROM items;
+    CREATE FUNCTION shelves(o int) RETURNS bigint LANGUAGE plpgsql SET search_path = shop AS $$
+      BEGIN RETURN (SELECT sum(shelf) FROM stock WHERE owner = o); END $$;
+    CREATE FUNCTION move_items() RETURNS trigger LANGUAGE plpgsql AS $$
+      BEGIN UPDATE items SET shelf = 1 WHERE owner = NEW.id; RETURN NEW; END $$;
+    CREATE TABLE visits (id int PRIMARY KEY, n int);
+    CREATE TRIGGER moves AFTER UPDATE ON visits FOR EACH ROW EXECUTE FUNCTION move_items();`;
+
+  test.each(['SELECT shelves(:o);', 'UPDATE visits SET n = 1 WHERE id = :o;'])(
+    'the statements of routines change their plans: %s',
+    async (call) => {
+      const run = (schema, migrate) => {
+        const own = workload(ROUTINES + schema, migrate, {}, `\\set o random(1, 10000)\n${call}`);
+        return measure({ ...own, statistics: { ...own.statistics, visits: { rows: 10_000 } } });
+      };
+      const [scan, search] = [await run('', NOTHING), await run(INDEX, NOTHING)];
+      expect(scan.buffers).toBeGreaterThan(3 * search.buffers);
+      expectAlike(await run('', INDEX), search);
+      expectAlike(await run(INDEX, 'DROP INDEX by_owner;'), scan);
+    },
+  );
+
+  test.each([
+    ['CREATE INDEX by_sum ON items ((owner + shelf));', true],
+    ['CREATE UNIQUE INDEX by_sum ON items ((owner + shelf));', false],
+    ['CREATE INDEX by_sum ON items ((owner - shelf));', false],
+  ])('guessed rows are reported after %s: %s', async (migrate, isGuessed) => {
+    const query = 'SELECT id FROM items WHERE owner + shelf = 7;';
+    const { warnings } = await load(workload('', migrate, {}, query));
+    const text = warnings.map(formatProblem).join('\n');
+    expect(/new index by_sum, whose expression has no statistics/.test(text)).toBe(isGuessed);
+  });
+
   test('the index makes a difference', async () => {
     const scan = await measure(workload('', NOTHING));
     expect(scan.buffers).toBeGreaterThan(10 * (await measure(workload(INDEX, NOTHING))).buffers);
@@ -178,6 +237,14 @@ describe('statistics', () => {
     expect((await flipped(FILTER)).buffers).toBeGreaterThan(20 * usual.buffers);
   });
 
+  test('the plan of a statement in a function flips too', async () => {
+    const own = workload('SELECT flagged()', { first: once('analyze') });
+    const schema = `${SCHEMA} CREATE FUNCTION flagged() RETURNS void LANGUAGE plpgsql AS $$
+      BEGIN ${FILTER.replace('SELECT', 'PERFORM')}; END $$;`;
+    const { buffers } = await measure({ ...own, schema });
+    expect(Math.abs(buffers / (await flipped(FILTER)).buffers - 1)).toBeLessThan(0.05);
+  });
+
   test('autovacuum flips the plan too', async () => {
     const eager = {
       autovacuum_naptime: '1s',
@@ -213,6 +280,23 @@ describe('statistics', () => {
       );
     }, 60_000);
     afterAll(() => real?.stop());
+
+    test.each([
+      'flag IS NOT NULL AND owner + 0 = 77',
+      'flag IS NOT NULL AND owner + 0 = 77 ORDER BY flag',
+    ])('an index scan reads the entries that its filter rejects: %s', async (where) => {
+      const query = `SELECT id FROM tickets WHERE ${where}`;
+      const explain = `SET enable_bitmapscan = off; EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${query};`;
+      const [{ Plan: plan }] = JSON.parse(real.sql('postgres', explain).replace(/^SET/, ''));
+      expect(plan['Node Type']).toBe('Index Scan');
+      const buffers = plan['Shared Hit Blocks'] + plan['Shared Read Blocks'];
+      const found = await measure(
+        workload(query, {}, []),
+        {},
+        { autovacuum: 'off', enable_bitmapscan: 'off' },
+      );
+      expect(Math.abs(found.buffers / buffers - 1)).toBeLessThan(0.05);
+    });
 
     test.each([FILTER, JOIN])('the bad plan reads as many buffers: %s', async (query) => {
       const explain = `EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${query};`;

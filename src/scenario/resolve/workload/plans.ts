@@ -7,7 +7,7 @@ import type { PostgresSettings } from '../../../postgres/guc/settings.ts';
 import type { CommandText } from '../../../sql/compile/partitions/commands.ts';
 import { planningMoment } from '../../../sql/compile/planning-clock.ts';
 import { type ReadScript, readScript } from '../../../sql/compile/reader.ts';
-import { changesIndex } from '../../../sql/compile/replans/model.ts';
+import { indexChanges } from '../../../sql/compile/replans/statements.ts';
 import {
   errorText,
   MOST_SCHEMA_CHARACTERS,
@@ -101,7 +101,7 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
   const { settings, version } = primary;
   const request = {
     ...requestOf(schema, parts, scripts, settings, version, migrations),
-    ...changesOf(context, parts, scripts),
+    ...changesOf(context, parts, scripts, [schema, ...migrations].join(';')),
   };
   const planned = context.options.plans?.(request);
   if (planned === undefined) return null;
@@ -154,7 +154,7 @@ function resolvePgbenchPlans(context: Context, servers: Servers, given: Parts): 
   const { settings, version } = primary;
   const request = {
     ...requestOf(pgbenchSchema(fillfactor), parts, scripts, settings, version),
-    ...changesOf(context, parts, collectScripts(scriptsOf(given.transactions), predefined)),
+    ...changesOf(context, parts, collectScripts(scriptsOf(given.transactions), predefined), ''),
   };
   const planned = context.options.plans?.(request);
   if (planned?.ok !== true) {
@@ -243,11 +243,12 @@ function changesOf(
   { findings }: Context,
   { statistics, layout }: Parts,
   scripts: ReadonlyMap<string, ReadScript>,
+  schema: string,
 ): Pick<PlanRequest, 'changes'> {
   const texts = [...scripts.values()]
     .flatMap(({ parsed }) => (parsed.ok ? parsed.program.commands : []))
     .flatMap((command) => (command.kind === 'statement' ? command.origin.sql : []));
-  const statements = [...new Set(texts.filter(changesIndex))];
+  const statements = indexChanges(texts, schema);
   const analyses = [...statistics].flatMap(([table, { beliefs }]) =>
     beliefs === undefined ? [] : [[table, beliefs.map(columnsFacts)] as const],
   );

@@ -9,22 +9,10 @@ import type { TableFacts } from '../tables/facts.ts';
 
 /** The part of a plan request that says what can change during the run. */
 export interface ChangesRequest {
-  /** The scripts' statements that build, drop or rename indexes. */
+  /** The scripts' statements that build, drop or rename indexes, or drop their columns. */
   readonly statements: readonly string[];
   /** By table: the column statistics that its first, second ... ANALYZE finds. */
   readonly analyses: Readonly<Record<string, readonly TableFacts['columns'][]>>;
-}
-
-const CHANGES_INDEX = new RegExp(
-  '^(create\\s+(unique\\s+)?index|drop\\s+index|alter\\s+index\\s.*\\srename|' +
-    'alter\\s+table\\s.*\\s(drop\\s+constraint|' +
-    'add\\s+(constraint\\s+\\S+\\s+)?(unique|primary)))\\b',
-  'is',
-);
-
-/** Whether a statement of a script belongs in `ChangesRequest.statements`. */
-export function changesIndex(sql: string): boolean {
-  return CHANGES_INDEX.test(sql);
 }
 
 /** Something that changes during a run. Its state is 0 at the start. */
@@ -58,7 +46,12 @@ const replanned = z.object({
   plans: z.record(z.string(), z.object({ generic: planSchema, custom: z.array(planSchema) })),
 });
 
-export const replansSchema = z.object({ factors: z.array(factor), statements: z.array(replanned) });
+export const replansSchema = z.object({
+  factors: z.array(factor),
+  statements: z.array(replanned),
+  /** The statements inside functions and triggers, numbered as in `Routines.statements`. */
+  routines: z.array(replanned).optional(),
+});
 
 export type Factor = z.output<typeof factor>;
 export type Replanned = z.output<typeof replanned>;

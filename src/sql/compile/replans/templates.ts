@@ -9,7 +9,7 @@ import type { PlannedStatement } from '../statements.ts';
 import { type Catalog, tableName } from '../tables/catalog.ts';
 import { builtIndexes } from '../tables/definitions.ts';
 import type { PlannedWorld } from '../tables/planned-tables.ts';
-import type { Factor } from './model.ts';
+import type { Factor, Replanned } from './model.ts';
 
 /** A factor at one moment. */
 interface FactorState {
@@ -19,6 +19,16 @@ interface FactorState {
 }
 
 const UNCHANGED: FactorState = { state: 0 };
+
+/** A statement's later plans, each compiled to a `Compiled`. */
+export interface LaterPlans<Compiled> {
+  /** Returns the plan for a server's present state; null while that is the first one. */
+  readonly on: (server: Server) => Compiled | null;
+  /** Why the first plan stays in some states, as the ends of sentences. */
+  readonly refusals: readonly string[];
+}
+
+type Compile<Compiled> = (plans: Replanned['plans'][string], world: PlannedWorld) => Compiled;
 
 export class Replanner {
   private readonly answer: PlanAnswer;
@@ -49,17 +59,29 @@ export class Replanner {
     plans: StatementPlans,
     number: number,
   ): Template {
-    const { replans } = this.answer;
-    const own = replans?.statements.find((each) => each.statement === number);
-    if (replans === undefined || own === undefined) return template;
-    const factors = own.factors.map((each) => replans.factors[each]!);
+    const own = this.answer.replans?.statements.find((each) => each.statement === number);
+    if (own === undefined) return template;
+    const { on, refusals } = this.laterPlans(own, (later, world) =>
+      templateOf(statement, { ...plans, ...later }, world, this.settings),
+    );
+    const warnings = refusals.map((why) => warningAt(statement.tokens[0]!, why));
+    return { ...template, replanned: on, warnings: [...(template.warnings ?? []), ...warnings] };
+  }
+
+  /** Returns the later plans of the routines' statement `number`; null if it has none. */
+  inRoutine<Compiled>(number: number, compile: Compile<Compiled>): LaterPlans<Compiled> | null {
+    const own = this.answer.replans?.routines?.find((each) => each.statement === number);
+    return own === undefined ? null : this.laterPlans(own, compile);
+  }
+
+  private laterPlans<Compiled>(own: Replanned, build: Compile<Compiled>): LaterPlans<Compiled> {
+    const factors = own.factors.map((each) => this.answer.replans!.factors[each]!);
     const refusals = new Set<string>();
-    const compile = (states: readonly FactorState[]): Template | null => {
+    const compile = (states: readonly FactorState[]): Compiled | null => {
       const later = own.plans[states.map(({ state }) => state).join()];
       if (later === undefined) return null;
       try {
-        const world = this.worldIn(own.factors, states);
-        return templateOf(statement, { ...plans, ...later }, world, this.settings);
+        return build(later, this.worldIn(own.factors, states));
       } catch (thrown) {
         if (!(thrown instanceof Refusal)) throw thrown;
         refusals.add(`keeps its first plan, because in a later one ${thrown.why}`);
@@ -70,15 +92,14 @@ export class Replanner {
     for (const key of Object.keys(own.plans)) {
       compile(key.split(',').map((state) => ({ state: Number(state) })));
     }
-    const compiled = new Map<string, Template | null>();
-    const replanned = (server: Server) => {
+    const compiled = new Map<string, Compiled | null>();
+    const on = (server: Server) => {
       const states = factors.map((factor) => this.stateOf(factor, server));
       const key = keyOf(states);
       if (!compiled.has(key)) compiled.set(key, compile(states));
       return compiled.get(key)!;
     };
-    const warnings = [...refusals].map((why) => warningAt(statement.tokens[0]!, why));
-    return { ...template, replanned, warnings: [...(template.warnings ?? []), ...warnings] };
+    return { on, refusals: [...refusals] };
   }
 
   private stateOf(factor: Factor, server: Server): FactorState {

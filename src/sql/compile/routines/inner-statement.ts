@@ -11,7 +11,9 @@ import { lexStatement } from '../lex.ts';
 import type { Parameter } from '../parameters.ts';
 import { nodesOf, type PlanNode } from '../plan.ts';
 import { keptPlan } from '../plan-cache.ts';
+import type { LaterPlans } from '../replans/templates.ts';
 import { fraction } from '../scans/conditions.ts';
+import type { PlannedWorld } from '../tables/planned-tables.ts';
 import { StatementExecution } from './interpreter.ts';
 import type { RoutineLibrary } from './library.ts';
 import type { InnerStatement } from './model.ts';
@@ -26,6 +28,8 @@ export class CompiledStatement {
   /** Null if the simulator cannot execute the plan; `refusal` says why. */
   readonly template: Template | null = null;
   readonly refusal: string | null = null;
+  /** The statement under the plans for later indexes and statistics; null if it has none. */
+  readonly later: LaterPlans<CompiledStatement> | null;
   private readonly library: RoutineLibrary;
   /** The planner's estimate of its rows. */
   private readonly estimate: number;
@@ -34,8 +38,25 @@ export class CompiledStatement {
   /** Whether those rows are cut down by something that the simulator does not evaluate. */
   private readonly isFiltered: boolean;
 
-  constructor(library: RoutineLibrary, planned: InnerStatement) {
+  /** Compiles a later plan. Throws a `Refusal` if the simulator cannot execute it. */
+  static replanned(
+    library: RoutineLibrary,
+    planned: InnerStatement,
+    world: PlannedWorld,
+  ): CompiledStatement {
+    const compiled = new CompiledStatement(library, planned, world, null);
+    if (compiled.refusal === null) return compiled;
+    throw new Refusal({ offset: 0, text: planned.sql }, compiled.refusal);
+  }
+
+  constructor(
+    library: RoutineLibrary,
+    planned: InnerStatement,
+    world: PlannedWorld,
+    later: LaterPlans<CompiledStatement> | null,
+  ) {
     this.library = library;
+    this.later = later;
     this.planned = planned;
     const { sql, draws, generic, custom } = planned;
     const parameters = draws.map((draw, place): Parameter => {
@@ -45,7 +66,7 @@ export class CompiledStatement {
     const tokens = lexStatement(sql, 0).tokens.slice(0, -1);
     const statement = { sql, parameters, tokens, offset: 0, shifts: [] };
     try {
-      this.template = templateOf(statement, { generic, custom }, library.world, library.settings);
+      this.template = templateOf(statement, { generic, custom }, world, library.settings);
     } catch (thrown) {
       if (!(thrown instanceof Refusal)) throw thrown;
       this.refusal = thrown.why;
@@ -60,7 +81,18 @@ export class CompiledStatement {
   }
 
   /** Executes the statement, and returns at most `wanted` of its rows. */
-  *execute(cells: Cell[], wanted: number, runner: RoutineRunner, random: Random): Running<Row[]> {
+  execute(cells: Cell[], wanted: number, runner: RoutineRunner, random: Random): Running<Row[]> {
+    const later = this.later?.on(runner.server) ?? null;
+    return (later ?? this).run(cells, wanted, runner, random, later !== null);
+  }
+
+  private *run(
+    cells: Cell[],
+    wanted: number,
+    runner: RoutineRunner,
+    random: Random,
+    isReplanned: boolean,
+  ): Running<Row[]> {
     const { template, library } = this;
     const { effects } = this.planned;
     const variables: Value[] = [];
@@ -72,8 +104,11 @@ export class CompiledStatement {
     const routines =
       effects && (() => new StatementExecution(library, effects, [...cells], random));
     const own = template && (routines ? { ...template, routines } : template);
-    const statement = own && fillIn(own, { random, variables }, true);
-    if (!statement) return anyRows(Math.min(wanted, this.estimate));
+    const filled = own && fillIn(own, { random, variables }, true);
+    if (!filled) return anyRows(Math.min(wanted, this.estimate));
+    const { planning } = filled;
+    const statement =
+      isReplanned && planning ? { ...filled, planning: { ...planning, isReplanned } } : filled;
     const since = runner.mark;
     const error = yield* runner.execute(statement);
     if (error !== null) return error;

@@ -9,6 +9,7 @@ import { advisoryStatement } from '../../script/statements/advisory-locks.ts';
 import { fillIn, type Template } from '../../script/template.ts';
 import { bindParameters, type Parameter } from '../parameters.ts';
 import type { PlanCacheSettings } from '../plan-cache.ts';
+import type { Replanner } from '../replans/templates.ts';
 import type { StatementPlans } from '../request.ts';
 import { fraction } from '../scans/conditions.ts';
 import type { PlannedStatement } from '../statements.ts';
@@ -39,11 +40,21 @@ export class RoutineLibrary {
   private readonly columns = new Map<string, ReturnType<PlannedTable['valueOf']>>();
   private readonly locks = new Map<string, Template>();
 
-  constructor(routines: Routines | undefined, world: PlannedWorld, settings: PlanCacheSettings) {
+  constructor(
+    routines: Routines | undefined,
+    world: PlannedWorld,
+    settings: PlanCacheSettings,
+    replanner: Replanner,
+  ) {
     this.routines = routines ?? { bodies: [], statements: [] };
     this.world = world;
     this.settings = { ...settings, asTrees: false };
-    this.statements = this.routines.statements.map((each) => new CompiledStatement(this, each));
+    this.statements = this.routines.statements.map((each, number) => {
+      const later = replanner.inRoutine(number, (plans, changed) =>
+        CompiledStatement.replanned(this, { ...each, ...plans }, changed),
+      );
+      return new CompiledStatement(this, each, world, later);
+    });
   }
 
   /** Adds to a script's statement the routines that it calls or fires. */
@@ -71,7 +82,14 @@ export class RoutineLibrary {
         ? []
         : `reaches a statement in ${planned.origin.subject} that is not simulated: ${refusal}`,
     );
-    const warnings = [...new Set(refusals)].map((why) => warningAt(statement.tokens[0]!, why));
+    const kept = reached.flatMap(({ later, planned }) =>
+      (later?.refusals ?? []).map(
+        (why) => `reaches a statement in ${planned.origin.subject} that ${why}`,
+      ),
+    );
+    const warnings = [...new Set([...refusals, ...kept])].map((why) =>
+      warningAt(statement.tokens[0]!, why),
+    );
     return {
       ...template,
       rows: template.rows.kind === 'none' ? COUNTED : template.rows,

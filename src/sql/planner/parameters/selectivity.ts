@@ -159,5 +159,10 @@ export function scaleEstimates(node: PlanNode, match: ScaledMatch): number {
   const after = Math.max(1, Math.round(Math.min(before * factor, isOwn ? match.rows : Infinity)));
   written['Plan Rows'] = after;
   if (isSearch) written['Selectivity Factor'] = factor;
+  const entries = node['Index Rows'];
+  if (entries !== undefined) {
+    const scaled = isSearch ? Math.min(entries * factor, match.rows) : entries;
+    written['Index Rows'] = Math.max(after, Math.round(scaled));
+  }
   return after / before;
 }

@@ -48,6 +48,7 @@ const INDEXES = `SELECT c.oid::int8::float8 AS oid, n.nspname AS schema, c.relna
 
 /** An index on a table or column that a script adds cannot serve a planned statement. */
 const NAMES_SOMETHING_NEW = ['42P01', '42703'];
+const HAS_DEPENDENTS = '2BP01';
 
 export async function indexSwitches(
   session: PlanningSession,
@@ -117,7 +118,12 @@ async function droppedBy(
   await session.must('SAVEPOINT dropping');
   for (const sql of statements) {
     const node = nodeOf(sql);
-    if (node !== undefined) await session.guarded(withoutConcurrently(sql, node));
+    if (node === undefined) continue;
+    const answer = await session.guarded(withoutConcurrently(sql, node));
+    // A script drops the views on a column first, with statements that are not run here.
+    if (!answer.ok && answer.error.code === HAS_DEPENDENTS) {
+      await session.guarded(`${sql.replace(/;\s*$/, '')} CASCADE`);
+    }
   }
   const gone = without(existing, await indexesIn(session));
   await session.must('ROLLBACK TO dropping; RELEASE dropping');

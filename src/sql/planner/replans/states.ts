@@ -3,9 +3,10 @@
 import { nodesOf, type PlanNode, shapeOf } from '../../compile/plan.ts';
 import type { Factor, Replanned, Replans } from '../../compile/replans/model.ts';
 import type { PlanRequest, StatementPlans } from '../../compile/request.ts';
-import type { Routines } from '../../compile/routines/model.ts';
+import type { Origin } from '../../compile/routines/model.ts';
 import { type Catalog, tableName } from '../../compile/tables/catalog.ts';
 import { addLimits } from '../limits.ts';
+import type { Replan, RoutinePlanner } from '../routines/planner.ts';
 import type { PlanningSession } from '../session.ts';
 import type { Switch } from './indexes.ts';
 import { TrueRows } from './true-rows.ts';
@@ -23,52 +24,102 @@ export interface Replanning {
   plan(statement: number): Promise<StatementPlans | null>;
 }
 
-/** Returns the plans that differ from the `original` ones; null if none does. */
+/** A statement of a script or of a routine. */
+interface Subject {
+  readonly sql: string;
+  readonly first: StatementPlans;
+  readonly origin: Origin;
+  /** Undefined if it cannot be planned again. */
+  readonly replan: Replan | undefined;
+}
+
+/** Returns the plans that differ from the `original` ones and the routines'; null if none does. */
 export async function planStates(
   replanning: Replanning,
   original: readonly StatementPlans[],
+  planner: RoutinePlanner,
 ): Promise<Replans | null> {
+  const { request, switches } = replanning;
+  const statements = await planAll(
+    replanning,
+    original.map((first, index) => ({
+      sql: request.statements[index]!.sql,
+      first,
+      origin: { subject: 'the statement', at: { kind: 'statement', index }, offset: -1 },
+      replan: () => replanning.plan(index),
+    })),
+  );
+  const routines = await planAll(
+    replanning,
+    planner.statements.map(({ sql, generic, custom, origin }, number) => ({
+      sql,
+      first: { generic, custom },
+      origin,
+      replan: planner.replans.get(number),
+    })),
+  );
+  if (statements.length + routines.length === 0) return null;
+  const factors = switches.map(({ factor }) => factor);
+  return { factors, statements, ...(routines.length > 0 && { routines }) };
+}
+
+async function planAll(replanning: Replanning, all: readonly Subject[]): Promise<Replanned[]> {
   const { session, switches, catalog } = replanning;
-  const statements: Replanned[] = [];
-  for (const [statement, first] of original.entries()) {
-    const at = { kind: 'statement', index: statement } as const;
-    session.position = { at, offset: -1 };
+  const replanned: Replanned[] = [];
+  for (const [statement, subject] of all.entries()) {
+    const { first, origin } = subject;
+    session.position = { at: origin.at, offset: origin.offset };
     const scanned = scannedTables([first.generic, ...first.custom]);
     const checked = referencingTables(catalog, first.generic);
     const isChecked = ({ factor }: Switch) => factor.kind !== 'analyzed' && isOn(factor, checked);
     const concerning = switches.filter((each) => isOn(each.factor, scanned) || isChecked(each));
+    if (concerning.length > 0 && subject.replan === undefined) {
+      warn(session, origin, 'keeps its first plans when indexes or statistics change');
+      continue;
+    }
     const own = withinLimit(concerning);
     if (own.length < concerning.length) {
       const left = concerning.length - own.length;
       const why =
         `ignores ${left} of the changes to its tables' indexes and statistics, because at most ` +
         `${MOST_STATES} combinations are planned; move some changes to a variant`;
-      session.warn(at, -1, 'the statement', why);
+      warn(session, origin, why);
     }
     const plans: Replanned['plans'] = {};
     for (const states of combinations(own).slice(1)) {
-      const later = await planIn(replanning, statement, own, states);
+      const later = await planIn(replanning, subject, own, states);
       const changesChecks = own.some((each, place) => states[place]! > 0 && isChecked(each));
       if (later === null || (!changesChecks && shapesOf(later) === shapesOf(first))) continue;
       plans[states.join()] = later;
+      warnOfExpressions(session, origin, own, [later.generic, ...later.custom]);
     }
     if (Object.keys(plans).length === 0) continue;
-    statements.push({ statement, factors: own.map((each) => switches.indexOf(each)), plans });
+    replanned.push({ statement, factors: own.map((each) => switches.indexOf(each)), plans });
   }
-  return statements.length === 0
-    ? null
-    : { factors: switches.map(({ factor }) => factor), statements };
+  return replanned;
 }
 
-/** Warns of the statements in functions and triggers that read a table with changes. */
-export function warnOfRoutines(
-  { session, switches }: Replanning,
-  routines?: Routines | null,
+function warn(session: PlanningSession, { at, offset, subject }: Origin, why: string): void {
+  session.warn(at, offset, subject, why);
+}
+
+/** Warns of searches in new indexes on expressions. A unique expression has one row per value. */
+function warnOfExpressions(
+  session: PlanningSession,
+  origin: Origin,
+  switches: readonly Switch[],
+  plans: readonly PlanNode[],
 ): void {
-  for (const { generic, origin } of routines?.statements ?? []) {
-    if (!switches.some(({ factor }) => isOn(factor, scannedTables([generic])))) continue;
-    const why = 'keeps its first plans when indexes or statistics change during the run';
-    session.warn(origin.at, origin.offset, origin.subject, why);
+  const searches = plans.flatMap(nodesOf).filter((node) => node['Index Cond'] !== undefined);
+  const built = switches.flatMap(({ factor }) => (factor.kind === 'built' ? factor.parts : []));
+  for (const { name, columns, unique } of built.map(({ index }) => index)) {
+    const isGuessed = (node: PlanNode) =>
+      node['Index Name'] === name && !(unique && node['Plan Rows'] === 1);
+    if (!columns.includes(0) || !searches.some(isGuessed)) continue;
+    const why =
+      `searches the new index ${name}, whose expression has no statistics; its rows are the ` +
+      "planner's default guess, such as 0.5% of the table for an equality";
+    warn(session, origin, why);
   }
 }
 
@@ -128,33 +179,31 @@ function shapesOf({ generic, custom }: StatementPlans): string {
 /** Returns null, after a warning, if the statement cannot be planned in these states. */
 async function planIn(
   replanning: Replanning,
-  statement: number,
+  { sql, origin, replan }: Subject,
   switches: readonly Switch[],
   states: readonly number[],
 ): Promise<Replanned['plans'][string] | null> {
-  const { session, request, catalog } = replanning;
-  const at = { kind: 'statement', index: statement } as const;
+  const { session, catalog } = replanning;
   await session.must('SAVEPOINT state');
-  for (const sql of switches.flatMap(({ commands }, place) => commands[states[place]! - 1] ?? [])) {
-    await session.must(sql);
-  }
-  const plans = await replanning.plan(statement);
+  const changes = switches.flatMap(({ commands }, place) => commands[states[place]! - 1] ?? []);
+  for (const command of changes) await session.must(command);
+  const plans = await replan!();
   await session.must('ROLLBACK TO state; RELEASE state');
   const [error] = session.errors.splice(0);
   if (plans === null || error !== undefined) {
-    const why = `keeps its first plan, although it fails after a change: ${error?.message}`;
-    session.warn(at, -1, 'the statement', why);
+    const cause = error === undefined ? '' : `: ${error.message}`;
+    warn(session, origin, `keeps its first plan, although it fails after a change${cause}`);
     return null;
   }
   const { generic, custom } = plans;
   const believed = switches.flatMap(({ believed }, place) => believed?.[states[place]! - 1] ?? []);
   if (believed.length > 0) {
-    addLimits(request.statements[statement]!.sql, [generic, ...custom], true);
+    addLimits(sql, [generic, ...custom], true);
     const rows = new TrueRows(session, catalog, believed);
     for (const plan of [generic, ...custom]) await rows.correct(plan);
     if (rows.isIncomplete) {
       const why = 'has a node whose true rows cannot be estimated; the wrong estimate is used';
-      session.warn(at, -1, 'the plan after ANALYZE', why);
+      warn(session, { ...origin, subject: 'the plan after ANALYZE' }, why);
     }
   }
   return { generic, custom: [...custom] };

@@ -67,9 +67,15 @@ export class TrueRows {
     if (String(before) === String(after) && !this.isAffected(node)) return;
     const rows = (await this.estimate(node, divisor, table)) ?? derived(node, before, after);
     node['Plan Rows'] = Math.max(1, Math.round(rows));
-    if (node['Index Cond'] === undefined || node.Filter === undefined) return;
-    const entries = await this.estimate({ ...node, Filter: undefined }, 1, table);
-    if (entries !== null) node['Index Rows'] = entries;
+    if (node['Index Cond'] !== undefined && node.Filter !== undefined)
+      await this.addIndexRows(node);
+  }
+
+  /** Sets the entries that an index scan reads before its filter. False if there is no estimate. */
+  async addIndexRows(scan: PlanNode): Promise<boolean> {
+    const entries = await this.estimate({ ...scan, Filter: undefined }, 1, scan);
+    if (entries !== null) scan['Index Rows'] = entries;
+    return entries !== null;
   }
 
   private isAffected(node: PlanNode): boolean {

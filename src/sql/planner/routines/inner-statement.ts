@@ -6,6 +6,7 @@ import { type Node, namesOf, nodeAs, parseSql, unitsOf } from '../../parse/parse
 import { addLimits } from '../limits.ts';
 import { guessFor, mainUse } from '../parameters/draws.ts';
 import { usesIn } from '../parameters/uses.ts';
+import { addIndexRows, NO_INDEX_ROWS } from '../replans/index-rows.ts';
 import { Binding, GUESSED_LENGTH } from './bind.ts';
 import { type BodyBuilder, excerpt, type Rows } from './builder.ts';
 import { resultTypesOf, UNTYPED } from './catalog.ts';
@@ -42,7 +43,6 @@ export async function planInnerStatement(
     builder.warn(`uses an array of unknown length; ${GUESSED_LENGTH} elements are assumed`);
   }
   const sampled = binding.text('sampled').sql;
-  const custom = sampled === typed ? undefined : await planner.explain(sampled);
   const parsed = parseSql(sql);
   const explainedStatement: ExplainedStatement = {
     sql,
@@ -54,19 +54,31 @@ export async function planInnerStatement(
     origin,
   };
   const { effects, adapt } = await effectsOf(planner, explainedStatement);
-  const generic = adapt(explainedStatement.plan);
+  const plansOf = async (all: readonly PlanNode[]) => {
+    const sample = sampled === typed ? undefined : await planner.explain(sampled);
+    const generic = adapt(ownPlan(sql, all));
+    const custom = sample?.ok ? [adapt(ownPlan(sql, sample.plans))] : [];
+    addLimits(sql, [generic, ...custom]);
+    if (!(await addIndexRows(planner.session, planner.contents.catalog, [generic, ...custom]))) {
+      planner.warn(origin, NO_INDEX_ROWS);
+    }
+    return { generic, custom };
+  };
+  const { generic, custom } = await plansOf(explained.plans);
   const outputs = outputsOf(node, generic);
   const inner: InnerStatement = {
     sql,
     draws: drawsOf(planner, explainedStatement),
     generic,
-    custom: custom?.ok ? [adapt(ownPlan(sql, custom.plans))] : [],
+    custom,
     outputs: wanted > 0 ? outputs : [],
     ...(effects && { effects }),
     origin,
   };
-  addLimits(sql, [generic, ...inner.custom]);
-  const statement = planner.statements.push(inner) - 1;
+  const statement = planner.addStatement(inner, async () => {
+    const again = await planner.explain(typed);
+    return again.ok ? await plansOf(again.plans) : null;
+  });
   const result = scope.allocate();
   const rows = wanted > 0 ? { result, rows: wanted } : {};
   builder.steps.push({ kind: 'statement', statement, arguments: values, ...rows });

@@ -5,7 +5,7 @@
 
 import type { PlanNode } from '../../compile/plan.ts';
 import { withClock } from '../../compile/planning-clock.ts';
-import type { PlanRequest } from '../../compile/request.ts';
+import type { PlanRequest, StatementPlans } from '../../compile/request.ts';
 import {
   allSteps,
   type InnerStatement,
@@ -41,12 +41,17 @@ export type Explained =
   /** `position` counts characters of the statement; it is negative if Postgres gives none. */
   | { readonly ok: false; readonly message: string; readonly position: number };
 
+/** Plans a statement for the server's present indexes and statistics; null if that fails. */
+export type Replan = () => Promise<StatementPlans | null>;
+
 export class RoutinePlanner {
   readonly session: PlanningSession;
   readonly contents: Contents;
   readonly triggers: readonly ParsedTrigger[];
   readonly rules: readonly ParsedRule[];
   readonly statements: InnerStatement[] = [];
+  /** By the number of a statement. The actions of rules have no entry. */
+  readonly replans = new Map<number, Replan>();
   readonly request: PlanRequest;
   private readonly routines: readonly Routine[];
   private readonly bodies: {
@@ -57,6 +62,8 @@ export class RoutinePlanner {
   private readonly translated = new Map<string, number>();
   /** The functions and triggers that are being translated, to detect recursion. */
   private readonly active = new Set<string>();
+  /** The `SET search_path` in force for the routine that is being translated. */
+  private searchPath: string | null = null;
 
   constructor(
     session: PlanningSession,
@@ -148,6 +155,14 @@ export class RoutinePlanner {
     return first;
   }
 
+  /** Adds a statement of the routine that is being translated, and returns its number. */
+  addStatement(statement: InnerStatement, replan: Replan): number {
+    const { searchPath } = this;
+    const number = this.statements.push(statement) - 1;
+    this.replans.set(number, () => this.withSearchPath(searchPath, replan));
+    return number;
+  }
+
   addBody(steps: readonly RoutineStep[], work = 1, returnsKnown = false): number {
     return this.bodies.push({ steps, work, returnsKnown }) - 1;
   }
@@ -221,7 +236,10 @@ export class RoutinePlanner {
       this.session.must(`SELECT pg_catalog.set_config('search_path', ${quoted(value)}, true)`);
     const [before] = await this.session.must('SHOW search_path');
     await set(this.request.now === undefined ? path : `planning_clock, pg_catalog, ${path}`);
+    const outer = this.searchPath;
+    this.searchPath = path;
     const result = await plan();
+    this.searchPath = outer;
     await set(String(before!['search_path']));
     return result;
   }
