@@ -286,7 +286,8 @@ describe('statistics', () => {
       'flag IS NOT NULL AND owner + 0 = 77 ORDER BY flag',
     ])('an index scan reads the entries that its filter rejects: %s', async (where) => {
       const query = `SELECT id FROM tickets WHERE ${where}`;
-      const explain = `SET enable_bitmapscan = off; EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${query};`;
+      const explain = `SET enable_bitmapscan = off;
+        EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ${query};`;
       const [{ Plan: plan }] = JSON.parse(real.sql('postgres', explain).replace(/^SET/, ''));
       expect(plan['Node Type']).toBe('Index Scan');
       const buffers = plan['Shared Hit Blocks'] + plan['Shared Read Blocks'];
