@@ -123,6 +123,7 @@ export const FAILURES = [
   '42703',
   '57014 deadline',
   '53000 shed',
+  '42601',
 ] as const;
 
 export function failureIndex(failure: string): number {

@@ -113,6 +113,31 @@ export interface Scan extends Target {
   readonly wantsNoRows?: boolean;
 }
 
+/** A view or a foreign key that depends on another object. */
+export interface Dependent {
+  /** Its kind and name, by which `SchemaHistory` knows whether it still exists. */
+  readonly object: string;
+  readonly isView: boolean;
+  /** The script has created it, so it is not looked up. */
+  readonly isNew: boolean;
+  /** The columns that it uses; unless it is new, by their names in the original schema. */
+  readonly columns: readonly string[];
+  /** The steps by which CASCADE drops it. */
+  readonly drop: readonly CommandStep[];
+}
+
+export interface CheckDependents {
+  readonly kind: 'dependents';
+  /** The relation, column or index that is dropped or retyped. */
+  readonly name: string;
+  readonly action: 'restrict' | 'cascade' | 'retype';
+  readonly dependents: readonly Dependent[];
+  /** If given, only the dependents that use this column count. */
+  readonly column?: { readonly table: number; readonly name: string };
+  /** False if the plans list no views, as older stored ones never do. */
+  readonly knowsViews: boolean;
+}
+
 export type CommandStep =
   | (Target & { readonly kind: 'lock'; readonly mode: LockMode; readonly nowait?: boolean })
   /** Writes catalog rows about a table. */
@@ -127,6 +152,14 @@ export type CommandStep =
   /** REFRESH CONCURRENTLY: compares the result of the query with the view's rows. */
   | (Target & { readonly kind: 'compare' })
   | { readonly kind: 'drop table'; readonly table: number; readonly command: PartitionCommand }
+  /** Creates or drops a view or a foreign key. With `required`, a missing one is an error. */
+  | {
+      readonly kind: 'object';
+      readonly object: string;
+      readonly exists: boolean;
+      readonly required?: boolean;
+    }
+  | CheckDependents
   | CreateIndex
   | DropIndex
   | RenameIndex

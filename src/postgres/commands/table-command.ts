@@ -10,6 +10,7 @@ import type { PartsExecutor } from '../partitioning/append.ts';
 import { changePartition } from '../partitioning/definition.ts';
 import { errorOf } from '../protocol/messages.ts';
 import { ERRORS, type ErrorResponse, type Statement } from '../protocol/statement.ts';
+import { resolveDependents } from './dependents.ts';
 import { commitUnlessInBlock, createIndex, dropIndex, reindex, renameIndex } from './indexes.ts';
 import { lockTable } from './locks.ts';
 import { moveTable, rewriteTable, truncateTable } from './rewrite.ts';
@@ -85,6 +86,16 @@ function* runStep(runner: PartsExecutor, statement: Statement, step: CommandStep
         history.committed(runner, columns.save());
         columns.change(step.change, server.wal.insertLsn);
       });
+    }
+    case 'dependents':
+      for (const each of resolveDependents(runner, step)) yield* runStep(runner, statement, each);
+      return;
+    case 'object': {
+      const { history } = server.storage.database;
+      if (step.required && history.stateOf(runner, step.object) === 'dropped') {
+        throw new CommandFailure(ERRORS.undefinedTable);
+      }
+      return history.changeObject(runner, step.object, step.exists);
     }
     case 'commit':
       return yield* commitUnlessInBlock(runner);

@@ -4,11 +4,13 @@
  * or types than when it was prepared fails with 0A000 until it is prepared again (plancache.c:
  * RevalidateCachedQuery).
  *
- * Left out: statements in functions, triggers and views, and the order of a result's columns.
+ * A dropped view gives 42P01, and an INSERT with more values than are left of its columns 42601.
+ *
+ * Left out: the columns of views, and the order of a result's columns.
  */
 import { errorOf } from '../protocol/messages.ts';
 import { preparedNameOf, SQL_PREPARE } from '../protocol/session-state.ts';
-import type { ErrorResponse, Statement } from '../protocol/statement.ts';
+import { ERRORS, type ErrorResponse, type Statement } from '../protocol/statement.ts';
 import type { SchemaHistory, SchemaSession } from '../storage/schema-history.ts';
 
 /** The columns of one table that a statement uses. */
@@ -20,9 +22,14 @@ export interface ColumnUse {
   readonly named: ReadonlySet<string>;
   /** The columns whose types determine the result's; 'all' for `*`. */
   readonly returned: ReadonlySet<string> | 'all';
+  /** For the target of an INSERT without a column list, the number of values, if it is known. */
+  readonly inserted?: number;
+  /** For a view, its name in `SchemaHistory`. A view has no tables or columns here. */
+  readonly view?: string;
 }
 
 const RESULT_CHANGED = errorOf('0A000', 'cached plan must not change result type');
+const TOO_MANY_VALUES = errorOf('42601', 'INSERT has more expressions than target columns');
 /** The result type of a statement on the original schema. */
 const ORIGINAL = '';
 
@@ -71,11 +78,9 @@ export class ColumnChecks {
     let result = ORIGINAL;
     if (this.history.columns.size > 0) {
       for (const use of usesOf()) {
-        const changed = this.changedTypes(use);
-        for (const [name, type] of changed) {
-          if (type === null && use.named.has(name)) {
-            return errorOf('42703', `column "${name}" does not exist`);
-          }
+        const error = brokenUse(this.session, use);
+        if (error !== null) return error;
+        for (const [name, type] of changedTypes(this.session, use)) {
           if (use.returned === 'all' || use.returned.has(name)) result += `${name} ${type},`;
         }
       }
@@ -88,18 +93,34 @@ export class ColumnChecks {
     this.preparing = name;
     return null;
   }
+}
 
-  /** The columns that differ from the original schema, with their types; null if dropped. */
-  private changedTypes({ tables, types }: ColumnUse): [string, string | null][] {
-    const { history, session } = this;
-    const table = tables.find((each) => history.columns.has(each));
-    if (table === undefined) return [];
-    return [...history.columns.get(table)!.keys()].flatMap((name): [string, string | null][] => {
-      const seen = history.typeOf(session, table, name);
-      const type = seen === null || typeof seen === 'string' ? seen : (types.get(seen.of) ?? null);
-      return type === (types.get(name) ?? null) ? [] : [[name, type]];
-    });
+/** The error of a statement that uses a view or a column that is gone; otherwise null. */
+export function brokenUse(session: SchemaSession, use: ColumnUse): ErrorResponse | null {
+  const { view, types, named, inserted = 0 } = use;
+  const { history } = session.server.storage.database;
+  if (view !== undefined && history.stateOf(session, view) === 'dropped') {
+    return ERRORS.undefinedTable;
   }
+  let width = types.size;
+  for (const [name, type] of changedTypes(session, use)) {
+    if (type === null && named.has(name))
+      return errorOf('42703', `column "${name}" does not exist`);
+    width += Number(type !== null) - Number(types.has(name));
+  }
+  return inserted > width ? TOO_MANY_VALUES : null;
+}
+
+/** The columns that differ from the original schema, with their types; null if dropped. */
+function changedTypes(session: SchemaSession, { tables, types }: ColumnUse) {
+  const { history } = session.server.storage.database;
+  const table = tables.find((each) => history.columns.has(each));
+  if (table === undefined) return [];
+  return [...history.columns.get(table)!.keys()].flatMap((name): [string, string | null][] => {
+    const seen = history.typeOf(session, table, name);
+    const type = seen === null || typeof seen === 'string' ? seen : (types.get(seen.of) ?? null);
+    return type === (types.get(name) ?? null) ? [] : [[name, type]];
+  });
 }
 
 function builtinName(statement: Statement): string {

@@ -12,6 +12,7 @@ import { SLICE } from '../commands/copy.ts';
 import type { Backend } from '../protocol/backend.ts';
 import { refusalOf } from '../protocol/refusal.ts';
 import type { ErrorResponse, Statement, StatementDetails, Verb } from '../protocol/statement.ts';
+import { brokenUse, type ColumnUse } from './column-checks.ts';
 import { meetsRow } from './conflicts.ts';
 import type { Executor } from './executor.ts';
 import { applyEffects, type SessionEffects } from './session-effects.ts';
@@ -99,6 +100,17 @@ export class RoutineRunner {
     if (error !== null) return error;
     statement.session = executor.transaction.session;
     return executor.begin(statement) ? null : yield* executor.finish(statement);
+  }
+
+  /** The error for the first use that DDL has broken. `uses` is not called before any DDL. */
+  checkColumns(uses: () => readonly ColumnUse[]): ErrorResponse | null {
+    const { executor } = this;
+    if (executor.server.storage.database.history.columns.size === 0) return null;
+    for (const use of uses()) {
+      const error = brokenUse(executor, use);
+      if (error !== null) return error;
+    }
+    return null;
   }
 
   /** Sleeps or notifies. */

@@ -32,10 +32,14 @@ export interface PartitionCommand {
   readonly referringTables: readonly number[];
   /** Tables that its own foreign keys refer to, with their partitions. */
   readonly referencedTables: readonly number[];
+  /** CREATE, ATTACH: the other tables of the foreign keys from and to the parent. */
+  readonly linkedTables?: readonly number[];
+  /** ATTACH: those of `linkedTables` to which the table has the parent's foreign key already. */
+  readonly adoptedTables?: readonly number[];
+  /** DROP ... CASCADE: the ancestors that foreign keys refer to, with all of their partitions. */
+  readonly referencedTree?: readonly number[];
   /** Whether rows of `referringTables` reference its rows. */
   readonly isReferred: boolean;
-  /** Whether a foreign key references this table directly. */
-  readonly isReferredAlone: boolean;
   /** DROP ... CASCADE. */
   readonly cascades: boolean;
   /** The number of partitions of the parent. */

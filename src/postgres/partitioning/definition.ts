@@ -15,7 +15,12 @@
  */
 import { MICROSECOND, Signal } from '../../kernel/index.ts';
 import { scanTable } from '../executor/table-scan.ts';
-import { ACCESS_EXCLUSIVE, type LockMode, SHARE_UPDATE_EXCLUSIVE } from '../locking/lock-modes.ts';
+import {
+  ACCESS_EXCLUSIVE,
+  type LockMode,
+  SHARE_ROW_EXCLUSIVE,
+  SHARE_UPDATE_EXCLUSIVE,
+} from '../locking/lock-modes.ts';
 import { ERRORS, type ErrorResponse, type Statement } from '../protocol/statement.ts';
 import { saveTable } from '../storage/table-state.ts';
 import { CPU, VIRTUAL_TRANSACTION, type WaitState } from '../waits.ts';
@@ -114,7 +119,7 @@ function refused(definer: Definer, command: PartitionCommand, index: number): Er
       if (command.defaultPartition !== null) return ERRORS.hasDefault;
       return part ? null : ERRORS.undefinedTable;
     case 'drop': {
-      const depend = command.isReferredAlone || (part && command.referringTables.length > 0);
+      const depend = part && command.referringTables.length > 0;
       return depend && !command.cascades ? ERRORS.dependents : null;
     }
   }
@@ -125,34 +130,49 @@ type Wanted = readonly (readonly [relation: number, mode: LockMode])[];
 /** The command's locks in acquisition order. */
 function locksOf(command: PartitionCommand, index: number, wasPart: boolean): Wanted {
   const { kind, parent, parentIndexes, indexes, defaultPartition, made } = command;
-  const { referencedTables } = command;
+  const { referencedTables, linkedTables = [], adoptedTables = [], referencedTree = [] } = command;
   const exclusive = (relations: readonly number[]) =>
     relations.map((each) => [each, ACCESS_EXCLUSIVE] as const);
   const shared = (relations: readonly number[]) =>
     relations.map((each) => [each, SHARE_UPDATE_EXCLUSIVE] as const);
   const parents = parent === null ? [] : [parent];
   const others = defaultPartition === null ? [] : [defaultPartition];
+  const joining = [...shared(parentIndexes), ...triggerLocks(linkedTables)];
   switch (kind) {
     case 'create':
       if (made === 'chunk') return exclusive([index, ...indexes]);
       if (made === 'attached') {
         const own = exclusive([index, ...indexes]);
-        return [...own, ...shared(parents), ...exclusive(others), ...shared(parentIndexes)];
+        return [...own, ...shared(parents), ...exclusive(others), ...joining];
       }
-      return [...exclusive([...parents, ...others, index, ...indexes]), ...shared(parentIndexes)];
+      return [...exclusive([...parents, ...others, index, ...indexes]), ...joining];
     case 'attach':
-      return [...shared(parents), ...exclusive([index, ...others]), ...shared(parentIndexes)];
+      return [
+        ...shared(parents),
+        ...exclusive([index, ...others]),
+        ...joining,
+        ...exclusive(adoptedTables),
+      ];
     case 'detach':
-      return exclusive([...parents, ...others, index, ...indexes]);
+      return [
+        ...exclusive([...parents, ...others, index, ...indexes]),
+        ...triggerLocks(referencedTables),
+      ];
     case 'detach concurrently':
       return shared([...parents, index]);
     case 'drop': {
       // DROP removes the triggers of foreign keys from the other tables.
-      const referring = command.cascades ? command.referringTables : [];
+      const referring =
+        command.cascades && wasPart ? [...command.referringTables, ...referencedTree] : [];
       if (wasPart) return exclusive([...parents, ...others, index, ...indexes, ...referring]);
-      return exclusive([index, ...indexes, ...referencedTables, ...referring]);
+      return exclusive([index, ...indexes, ...referencedTables]);
     }
   }
+}
+
+/** The locks for creating the triggers of foreign keys on other tables. */
+function triggerLocks(tables: readonly number[]): Wanted {
+  return tables.map((each) => [each, SHARE_ROW_EXCLUSIVE]);
 }
 
 function* lockAll({ server, owner, transaction }: Definer, wanted: Wanted): Defining {
@@ -215,6 +235,7 @@ function* detachLater(definer: Definer, command: PartitionCommand, index: number
   const locks = [
     [command.parent!, SHARE_UPDATE_EXCLUSIVE],
     ...[index, ...command.indexes].map((each) => [each, ACCESS_EXCLUSIVE] as const),
+    ...triggerLocks(command.referencedTables),
   ] as const;
   const error = yield* lockAll(definer, locks);
   if (error !== null) return error;

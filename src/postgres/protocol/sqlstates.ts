@@ -23,6 +23,7 @@ const NAMES = new Map(
 40001 serialization_failure
 40P01 deadlock_detected
 42501 insufficient_privilege
+42601 syntax_error
 42703 undefined_column
 42704 undefined_object
 42710 duplicate_object

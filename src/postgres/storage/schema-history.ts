@@ -42,6 +42,9 @@ interface ColumnVersion {
 /** The latest changes that can be undone. Each may keep a whole table in memory. */
 const KEPT_CHANGES = 256;
 
+/** Views and foreign keys are versioned as the columns of this table, which does not exist. */
+const OBJECTS = -1;
+
 export class SchemaHistory {
   /** The versions of each changed column, oldest first, by table index and column name. */
   readonly columns = new Map<number, Map<string, ColumnVersion[]>>();
@@ -85,6 +88,17 @@ export class SchemaHistory {
       return commit === null ? author === transaction : hasCommit(server, commit);
     });
     return version === undefined ? { of: column } : version.type;
+  }
+
+  /** Creates or drops a view or a foreign key in the session's transaction. */
+  changeObject(session: SchemaSession, object: string, exists: boolean): void {
+    this.addVersion(session, OBJECTS, object, exists ? object : null);
+  }
+
+  /** Whether the session sees a view or a foreign key as the schema defines it. */
+  stateOf(session: SchemaSession, object: string): 'original' | 'replaced' | 'dropped' {
+    const version = this.typeOf(session, OBJECTS, object);
+    return version === null ? 'dropped' : typeof version === 'string' ? 'replaced' : 'original';
   }
 
   private addVersion(session: SchemaSession, table: number, name: string, type: ColumnType): void {

@@ -46,36 +46,47 @@ function serialScan({ template, origin }: StatementCommand, { servers }: Scenari
   ];
 }
 
-/** What a column change breaks in Postgres but not in the model. */
+/** What a change of the schema may break in Postgres but not in the model. */
 function unbroken(
   { template }: StatementCommand,
   statements: readonly Statement[],
   { workload }: Scenario,
 ): string[] {
   const steps = template.details?.tableCommand?.steps ?? [];
-  const reasons = steps.flatMap((step) => {
-    if (step.kind !== 'columns') return [];
-    const { adds, drops, retypes } = step.change;
-    const column = drops ?? retypes;
-    if (column === undefined) return [];
-    const isRename = adds !== null;
-    const inserts = statements.filter(([, { origin }]) => {
-      if (isRename || drops === null || !INSERT_BY_POSITION.test(origin.sql)) return false;
-      return origin.columns?.()[0]?.tables.includes(step.table);
-    });
-    const objects = [...(workload.schema ?? '').matchAll(DEFINITION)].flatMap((found) => {
+  const naming = (name: string, isView: boolean) =>
+    [...(workload.schema ?? '').matchAll(DEFINITION)].flatMap((found) => {
       const [kind, words] = [found[1]!.toLowerCase(), found[3]!.toLowerCase().split(/[^\w$]+/)];
-      if (!words.includes(column.toLowerCase())) return [];
-      if (kind === 'view' ? isRename : drops === null) return [];
-      const effect = kind === 'view' ? 'Postgres rejects the change' : 'its calls fail in Postgres';
-      return `if the ${kind} ${found[2]} uses that column, ${effect}`;
+      const isNamed = words.includes(name.toLowerCase().replace(/^.*\./, ''));
+      return isNamed && isView === (kind === 'view') ? `the ${kind} ${found[2]}` : [];
+    });
+  const reasons = steps.flatMap((step) => {
+    if (step.kind === 'dependents' && !step.knowsViews) {
+      const effect = step.action === 'cascade' ? 'drops the view' : 'rejects the change';
+      return naming(step.name, true).map(
+        (view) =>
+          `changes ${step.name}; if ${view} uses it, Postgres ${effect}, which is not simulated ` +
+          'because the stored plans list no views',
+      );
+    }
+    if (step.kind !== 'columns' || step.change.drops === null) return [];
+    const { adds, drops } = step.change;
+    const inserts = statements.filter(([, { origin }]) => {
+      if (adds !== null || !INSERT_BY_POSITION.test(origin.sql)) return false;
+      const use = origin.columns?.()[0];
+      return use?.tables.includes(step.table) && use.inserted !== use.types.size;
     });
     return [
       ...inserts.map(
-        ([name]) => `in Postgres that can break the INSERT without columns in ${name}`,
+        ([name]) =>
+          `in Postgres that can break the INSERT without columns in ${name}, ` +
+ 'which is not simulated',
       ),
-      ...objects,
-    ].map((why) => `changes the column ${column}; ${why}, which is not simulated`);
+      ...naming(drops, false).map(
+        (routine) =>
+          `if ${routine} uses that column, its calls fail in Postgres, but here only if a ` +
+          'simulated statement or a field of NEW or OLD names it',
+      ),
+    ].map((why) => `changes the column ${drops}; ${why}`);
   });
   return [...new Set(reasons)];
 }

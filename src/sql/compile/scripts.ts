@@ -22,7 +22,6 @@ import { RoutineLibrary } from './routines/library.ts';
 import type { DataLayout } from './shards/layout.ts';
 import { withRoute } from './shards/planned.ts';
 import type { Catalog } from './tables/catalog.ts';
-import { ddlSchema } from './tables/ddl-schema.ts';
 import { PlannedWorld } from './tables/planned-tables.ts';
 import { copyTemplate } from './writes/copy.ts';
 import { vacuumTemplate } from './writes/vacuum.ts';
@@ -61,7 +60,7 @@ export function compileScripts(
   const world = worldOf(answer.catalog);
   const replanner = new Replanner(answer, world, settings, worldOf);
   const routines = new RoutineLibrary(answer.routines, world, settings, replanner);
-  const schema = ddlSchema(world);
+  const { schema } = routines;
   let first = 0;
   const compiled = new Map<string, Parsed>();
   for (const { name, text } of scripts) {

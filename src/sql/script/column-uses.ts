@@ -4,7 +4,7 @@
  * colNameToVar).
  */
 import type { ColumnUse } from '../../postgres/executor/column-checks.ts';
-import type { Schema } from './ddl/schema.ts';
+import { type Schema, type SchemaTable, viewObject } from './ddl/schema.ts';
 import { canonicalType } from './ddl/types.ts';
 import type { Token } from './lexer.ts';
 
@@ -12,6 +12,7 @@ interface Use extends ColumnUse {
   readonly alias: string;
   readonly named: Set<string>;
   returned: Set<string> | 'all';
+  inserted?: number;
 }
 
 interface Query {
@@ -109,22 +110,57 @@ class UseFinder {
     const prefix = this.word(at + 1) === '.' ? `${this.tokens[at]!.value}.` : '';
     if (prefix !== '') at += 2;
     let alias = this.tokens[at++]!.value;
-    const table = this.schema.table(prefix === 'public.' ? alias : prefix + alias);
-    if (table === undefined) return;
+    const name = prefix === 'public.' ? alias : prefix + alias;
+    const table = this.schema.table(name);
+    if (table === undefined) {
+      if (this.isView(name)) this.uses.push({ ...useOf(NO_TABLE), alias, view: viewObject(name) });
+      return;
+    }
     if (this.word(at) === 'as') at++;
     if (this.tokens[at]?.kind === 'name' && !NO_ALIASES.includes(this.word(at))) {
       alias = this.tokens[at++]!.value;
     }
     this.at = at;
     const use: Use = {
+      ...useOf(table),
       alias,
-      tables: table.leaves.map((leaf) => leaf.table),
-      types: new Map([...table.columns].map(([name, { type }]) => [name, canonicalType(type)])),
-      named: new Set(),
       returned: isWhole && query.isReturned ? 'all' : new Set(),
     };
+    const inserted = query.clause === 'into' ? this.countValues(at) : null;
+    if (inserted !== null) use.inserted = inserted;
     query.uses.push(use);
     this.uses.push(use);
+  }
+
+  /** Whether a name is that of a view, and no WITH query hides it. */
+  private isView(name: string): boolean {
+    const isHidden = this.tokens.some(({ value }, at) => {
+      return (
+        value === name &&
+        ['with', 'recursive', ','].includes(this.word(at - 1)) &&
+        this.word(at + 1) === 'as' &&
+        ['(', 'materialized', 'not'].includes(this.word(at + 2))
+      );
+    });
+    return !isHidden && (this.schema.views ?? []).some((view) => view.name === name);
+  }
+
+  /** The width of the VALUES or SELECT at `start`. Null if there is none, or it has a `*`. */
+  private countValues(start: number): number | null {
+    const isRow = this.word(start) === 'values';
+    if (!isRow && this.word(start) !== 'select') return null;
+    let [count, depth] = [1, 0];
+    for (let at = start + (isRow ? 2 : 1); ; at++) {
+      const [word, before] = [this.word(at), this.word(at - 1)];
+      const isClause = word !== 'when' && CLAUSES.includes(word) && before !== '.';
+      if (word === '' || (depth === 0 && (word === ')' || isClause))) return count;
+      if (word === '(' || word === '[') depth++;
+      else if (word === ')' || word === ']') depth--;
+      else if (depth === 0 && word === ',') count++;
+      else if (depth === 0 && word === '*' && ['select', 'distinct', ',', '.'].includes(before)) {
+        return null;
+      }
+    }
   }
 
   private readReference(at: number, query: Query, isQuery: boolean): void {
@@ -173,6 +209,18 @@ class UseFinder {
     const isPlain = token.kind === 'symbol' || (token.kind === 'name' && token.text[0] !== '"');
     return isPlain ? token.value : '?';
   }
+}
+
+const NO_TABLE = { leaves: [], columns: new Map() };
+
+/** A use of a table that names and returns no column. */
+export function useOf({ leaves, columns }: Pick<SchemaTable, 'leaves' | 'columns'>) {
+  return {
+    tables: leaves.map((leaf) => leaf.table),
+    types: new Map([...columns].map(([name, { type }]) => [name, canonicalType(type)])),
+    named: new Set<string>(),
+    returned: new Set<string>(),
+  };
 }
 
 function newQuery(outer: Query | null, isReturned: boolean): Query {

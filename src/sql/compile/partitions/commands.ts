@@ -15,7 +15,7 @@ import { readTable } from '../../script/statements/table-commands.ts';
 import { PLAIN, type Template } from '../../script/template.ts';
 import { type CatalogTable, tableName } from '../tables/catalog.ts';
 import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
-import { referringTo } from '../tables/references.ts';
+import { keyLocks, referringTo } from '../tables/references.ts';
 import { takesKey } from './bounds.ts';
 import { parentOf, partitionsOf } from './hierarchy.ts';
 
@@ -149,6 +149,7 @@ export function commandOf(
     hasToast: table.columns.some(isToasted),
     siblings: siblings.length,
     ...referringTo(world, table),
+    ...keyLocks(world, table, parent),
     cascades,
     made: 'partition',
     takes: takesKey(bound ?? '', world.now),

@@ -1,7 +1,9 @@
 /** A statement inside a routine, compiled like any other and executed with the routine's values. */
 import type { Random } from '../../../kernel/index.ts';
+import type { ColumnUse } from '../../../postgres/executor/column-checks.ts';
 import type { FoundRow, RoutineRunner, Running } from '../../../postgres/executor/routines.ts';
 import { changes } from '../../../postgres/executor/statement-rows.ts';
+import { columnUses } from '../../script/column-uses.ts';
 import type { Expression } from '../../script/pgbench/expression.ts';
 import type { Value } from '../../script/pgbench/values.ts';
 import { Refusal } from '../../script/problem.ts';
@@ -30,6 +32,7 @@ export class CompiledStatement {
   readonly refusal: string | null = null;
   /** The statement under the plans for later indexes and statistics; null if it has none. */
   readonly later: LaterPlans<CompiledStatement> | null;
+  readonly columns: () => readonly ColumnUse[];
   private readonly library: RoutineLibrary;
   /** The planner's estimate of its rows. */
   private readonly estimate: number;
@@ -64,6 +67,7 @@ export class CompiledStatement {
       return { isConstant: false, value, ...(draw?.written === 'new' && { draw }) };
     });
     const tokens = lexStatement(sql, 0).tokens.slice(0, -1);
+    this.columns = columnUses(tokens, library.schema);
     const statement = { sql, parameters, tokens, offset: 0, shifts: [] };
     try {
       this.template = templateOf(statement, { generic, custom }, world, library.settings);

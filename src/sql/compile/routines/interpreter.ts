@@ -11,6 +11,7 @@ import { ERRORS, type ErrorResponse, type Verb } from '../../../postgres/protoco
 import type { PlannedTable } from '../tables/planned-tables.ts';
 import type { RoutineLibrary } from './library.ts';
 import type { Effects, RoutineStep, RowTriggerSet, Term } from './model.ts';
+import { fieldUses } from './row-fields.ts';
 import { type Cell, evaluate, type Frame, Row, truthOf, Unknown } from './values.ts';
 
 /** How a list of steps ended; null if it ran to its end. */
@@ -33,6 +34,8 @@ export class StatementExecution implements StatementRoutines {
   /** The statement's parameters. */
   readonly frame: Frame;
   private readonly effects: Effects;
+  /** The calls in progress. Rules and WHEN clauses run outside any, and follow a RENAME. */
+  private depth = 0;
 
   constructor(library: RoutineLibrary, effects: Effects, frame: Frame, random: Random) {
     this.library = library;
@@ -66,7 +69,8 @@ export class StatementExecution implements StatementRoutines {
     const of = (term: Term) => evaluate(term, frame, random);
     for (const step of steps) {
       runner.charge('routineStep');
-      let exit: Exit = null;
+      let exit: Exit = this.brokenBy(step, frame, runner);
+      if (exit !== null) return exit;
       switch (step.kind) {
         case 'assign':
           frame[step.variable] = of(step.value);
@@ -81,6 +85,8 @@ export class StatementExecution implements StatementRoutines {
           );
           if (!Array.isArray(rows)) return rows;
           if (step.result !== undefined) frame[step.result] = rows;
+          // The statement may have waited for the lock of an ALTER TABLE.
+          exit = this.brokenBy(step, frame, runner);
           break;
         }
         case 'builtin':
@@ -92,7 +98,9 @@ export class StatementExecution implements StatementRoutines {
         case 'call': {
           runner.charge('routineCall');
           const body = library.routines.bodies[step.body]!;
+          this.depth++;
           const ended = yield* this.run(body, step.arguments.map(of), runner);
+          this.depth--;
           if (ended?.type === 'error') return ended;
           if (step.result === undefined) break;
           frame[step.result] = ended?.type === 'return' ? ended.value : new Unknown();
@@ -116,6 +124,18 @@ export class StatementExecution implements StatementRoutines {
       if (exit !== null) return exit;
     }
     return null;
+  }
+
+  /** The error of a step that names a column or a view that is gone; otherwise null. */
+  private brokenBy(step: RoutineStep, frame: Frame, runner: RoutineRunner): ErrorResponse | null {
+    const { library } = this;
+    const statement = step.kind === 'statement' ? library.statements[step.statement]! : null;
+    const isOfDoBlock = statement?.planned.origin.at.kind === 'statement';
+    if (this.depth === 0 && !isOfDoBlock) return null;
+    return runner.checkColumns(() => [
+      ...fieldUses(library, step, frame),
+      ...(statement?.columns() ?? []),
+    ]);
   }
 
   private *builtin(name: string, cells: readonly Cell[], runner: RoutineRunner): Running {
@@ -184,6 +204,7 @@ class RowEvent implements RowTriggers {
     this.hasBefore = set.before.length > 0;
     this.oldRow = set.verb === 'insert' ? null : new Row((name) => this.field(set.oldValues, name));
     this.newRow = set.verb === 'delete' ? null : new Row((name) => this.newField(name));
+    for (const each of [this.oldRow, this.newRow]) if (each) each.table = table.relation.index;
   }
 
   *before(runner: RoutineRunner): Running<BeforeOutcome> {

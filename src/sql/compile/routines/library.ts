@@ -1,7 +1,10 @@
 /** The compiled routines of a workload, and their attachment to the statements of its scripts. */
 import type { Random } from '../../../kernel/index.ts';
+import type { ColumnUse } from '../../../postgres/executor/column-checks.ts';
 import { changes } from '../../../postgres/executor/statement-rows.ts';
 import type { Statement, StatementDetails } from '../../../postgres/protocol/statement.ts';
+import { useOf } from '../../script/column-uses.ts';
+import type { Schema } from '../../script/ddl/schema.ts';
 import { lex, Tokens } from '../../script/lexer.ts';
 import type { Environment } from '../../script/pgbench/functions.ts';
 import { warningAt } from '../../script/problem.ts';
@@ -14,6 +17,7 @@ import type { StatementPlans } from '../request.ts';
 import { fraction } from '../scans/conditions.ts';
 import type { PlannedStatement } from '../statements.ts';
 import { tableName } from '../tables/catalog.ts';
+import { ddlSchema } from '../tables/ddl-schema.ts';
 import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
 import type { CopyText } from '../writes/copy.ts';
 import { CompiledStatement } from './inner-statement.ts';
@@ -34,10 +38,12 @@ export class RoutineLibrary {
   readonly routines: Routines;
   readonly world: PlannedWorld;
   readonly settings: PlanCacheSettings;
+  readonly schema: Schema;
   readonly statements: readonly CompiledStatement[];
   private readonly relations = new Map<RowTriggerSet, ReadonlySet<number>>();
   private readonly updates = new Map<string, Partial<StatementDetails>>();
   private readonly columns = new Map<string, ReturnType<PlannedTable['valueOf']>>();
+  private readonly rowUses = new Map<PlannedTable, ColumnUse>();
   private readonly locks = new Map<string, Template>();
 
   constructor(
@@ -48,6 +54,7 @@ export class RoutineLibrary {
   ) {
     this.routines = routines ?? { bodies: [], statements: [] };
     this.world = world;
+    this.schema = ddlSchema(world);
     this.settings = { ...settings, asTrees: false };
     this.statements = this.routines.statements.map((each, number) => {
       const later = replanner.inRoutine(number, (plans, changed) =>
@@ -129,6 +136,13 @@ export class RoutineLibrary {
     const key = `${table.relation.index} ${column}`;
     const place = remembered(this.columns, key, () => table.valueOf(column))?.(row + table.before);
     return place === null ? null : new Unknown(place, true);
+  }
+
+  /** A use of a table's columns that names none of them. */
+  rowUseOf(table: PlannedTable): ColumnUse {
+    return remembered(this.rowUses, table, () =>
+      useOf(this.schema.table(tableName(table.catalog))!),
+    );
   }
 
   /** The statement for a call of an advisory lock function. */

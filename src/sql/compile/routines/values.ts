@@ -21,6 +21,8 @@ export class Unknown {
 export class Row {
   /** Fields that a routine has assigned. */
   readonly assigned: readonly string[];
+  /** For NEW and OLD, the number of their table. */
+  table: number | null = null;
   private readonly fields = new Map<string, Cell>();
   private readonly source: (name: string) => Cell;
 
@@ -37,6 +39,7 @@ export class Row {
   with(name: string, value: Cell): Row {
     const assigned = this.assigned.includes(name) ? [...this.assigned] : [...this.assigned, name];
     const row = new Row(this.source, assigned);
+    row.table = this.table;
     for (const [each, cell] of this.fields) row.fields.set(each, cell);
     row.fields.set(name, value);
     return row;

@@ -83,7 +83,18 @@ const table = z.object({
   checks: z.array(z.string()).optional(),
 });
 
-export const catalogSchema = z.object({ tables: z.array(table) });
+const relationName = z.object({ schema: z.string(), name: z.string() });
+
+/** A view or a materialized view, with the relations and columns that it depends on. */
+const view = relationName.extend({
+  uses: z.array(relationName.extend({ columns: z.array(z.string()) })),
+});
+
+export const catalogSchema = z.object({
+  tables: z.array(table),
+  /** Absent if there are none, and from older cached plans. */
+  views: z.array(view).optional(),
+});
 
 export type Catalog = z.output<typeof catalogSchema>;
 export type CatalogTable = Catalog['tables'][number];
@@ -92,8 +103,9 @@ export type CatalogForeignKey = z.output<typeof foreignKey>;
 export type CatalogIndex = CatalogTable['indexes'][number];
 
 /** Removes file paths, so that the cached catalog depends only on the schema. */
-export function withoutFiles({ tables }: Catalog): Catalog {
+export function withoutFiles({ tables, views }: Catalog): Catalog {
   return {
+    ...(views && { views }),
     tables: tables.map((one) => {
       const indexes = one.indexes.map((each) => ({ ...each, file: null }));
       return { ...one, file: null, indexes };
@@ -169,6 +181,25 @@ const PARENT = `(SELECT json_build_object('schema', pn.nspname, 'name', p.relnam
     FROM pg_inherits h JOIN pg_class p ON p.oid = h.inhparent
     JOIN pg_namespace pn ON pn.oid = p.relnamespace
     WHERE h.inhrelid = c.oid AND c.relispartition)`;
+
+const USES = `(SELECT coalesce(json_agg(json_build_object('schema', nspname, 'name', relname,
+      'columns', columns) ORDER BY oid), '[]')
+    FROM (SELECT u.oid, un.nspname, u.relname,
+        array_remove(array_agg(DISTINCT a.attname), NULL) AS columns
+      FROM pg_rewrite r JOIN pg_depend d ON d.classid = 'pg_rewrite'::regclass AND d.objid = r.oid
+      JOIN pg_class u ON d.refclassid = 'pg_class'::regclass AND u.oid = d.refobjid
+      JOIN pg_namespace un ON un.oid = u.relnamespace
+      LEFT JOIN pg_attribute a ON a.attrelid = u.oid AND a.attnum = d.refobjsubid
+      WHERE r.ev_class = c.oid AND r.ev_type = '1' AND u.oid <> c.oid GROUP BY 1, 2, 3) used)`;
+
+/** Returns a row for each view, in creation order, except those of extensions. */
+export const VIEWS_QUERY = `SELECT n.nspname AS schema, c.relname AS name, ${USES} AS uses
+  FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+  WHERE c.relkind IN ('v', 'm') AND c.relpersistence <> 't'
+    AND n.nspname NOT IN ('pg_catalog', 'information_schema')
+    AND NOT EXISTS (SELECT FROM pg_depend e
+      WHERE e.classid = 'pg_class'::regclass AND e.objid = c.oid AND e.deptype = 'e')
+  ORDER BY c.oid`;
 
 /** Returns the catalog as a single value, with tables in creation order. */
 export const CATALOG_QUERY = `SELECT json_build_object('tables', coalesce(json_agg(

@@ -19,7 +19,7 @@ import { storedWidth } from './widths.ts';
 const ALIGNMENTS = { c: 1, s: 2, i: 4, d: 8 } as const;
 
 export function ddlSchema(world: PlannedWorld): Schema {
-  const { tables } = world.catalog;
+  const { tables, views } = world.catalog;
   const named = new Map(tables.map((table) => [tableName(table), table]));
   const ofIndexes = new Map(
     [...named].flatMap(([name, { indexes }]) =>
@@ -29,6 +29,12 @@ export function ddlSchema(world: PlannedWorld): Schema {
   return {
     relation: world.tables[0]?.relation ?? null,
     names: [...named.keys()],
+    ...(views && {
+      views: views.map((view) => ({
+        name: tableName(view),
+        uses: view.uses.map((use) => ({ relation: tableName(use), columns: use.columns })),
+      })),
+    }),
     table: (name) => (named.has(name) ? schemaTable(world, named.get(name)!) : undefined),
     tableOfIndex: (name) => ofIndexes.get(name),
     referencing: (name) =>
@@ -72,12 +78,17 @@ function schemaTable(world: PlannedWorld, table: CatalogTable): SchemaTable {
       columns: namesIn(shapeOf(index)).filter((each) => columns.has(each)),
       isAscending: columns.get(first)?.isAscending ?? false,
       record: { locks, parts },
+      ...(index.unique &&
+        index.predicate === null && {
+          uniqueKey: index.columns.map((number) => table.columns[number - 1]?.name ?? ''),
+        }),
     };
   };
   return {
     name,
     locks,
     leaves: leaves.map(target),
+    partitions: tree(table).slice(1).map(tableName),
     isPartitioned: table.kind === 'p',
     columns,
     indexes: table.indexes.map(indexOf),
@@ -87,6 +98,7 @@ function schemaTable(world: PlannedWorld, table: CatalogTable): SchemaTable {
         const other = catalog.tables.find((each) => tableName(each) === references);
         return {
           name: key.name,
+          inSchema: key.name,
           references,
           columns: key.columns.map((number) => table.columns[number - 1]?.name ?? ''),
           referencedColumns: key.referenced.map((number) => other?.columns[number - 1]?.name ?? ''),

@@ -71,7 +71,25 @@ export function referringTo(world: PlannedWorld, leaf: CatalogTable) {
     referencedTables: [...new Set(referenced)].map((each) => world.lockIds.get(each)!),
     referringTables: [...new Set(referring)].map((each) => world.lockIds.get(each)!),
     isReferred,
-    isReferredAlone: all.some(({ to }) => to === leaf),
+  };
+}
+
+/** Returns the locks that the foreign keys of `parent` need when `table` joins or leaves it. */
+export function keyLocks(world: PlannedWorld, table: CatalogTable, parent?: CatalogTable) {
+  const above = parent === undefined ? [] : [parent, ...ancestorsOf(world, parent)];
+  const all = referencesOf(world);
+  const outgoing = all.filter(({ of }) => of === parent);
+  const incoming = all.filter(({ to }) => above.includes(to));
+  const isAdopted = ({ to, columns }: Reference) =>
+    all.some((own) => own.of === table && own.to === to && `${own.columns}` === `${columns}`);
+  const ids = (tables: readonly CatalogTable[]) => {
+    const whole = tables.flatMap((each) => [each, ...leavesOf(world.catalog, each)]);
+    return [...new Set(whole)].map((each) => world.lockIds.get(each)!);
+  };
+  return {
+    linkedTables: ids([...outgoing.map(({ to }) => to), ...incoming.map(({ of }) => of)]),
+    adoptedTables: ids(outgoing.filter(isAdopted).map(({ to }) => to)),
+    referencedTree: ids(incoming.map(({ to }) => to)),
   };
 }
 

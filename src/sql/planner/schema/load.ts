@@ -12,6 +12,7 @@ import {
   type Catalog,
   catalogSchema,
   tableName,
+  VIEWS_QUERY,
 } from '../../compile/tables/catalog.ts';
 import type { Facts } from '../../compile/tables/facts.ts';
 import { quoted } from '../../compile/tables/statistics.ts';
@@ -94,7 +95,9 @@ export async function loadSchema(
     await setPath(session, [...path, ...guessed]);
   }
 
-  const catalog = catalogSchema.parse((await session.must(CATALOG_QUERY))[0]!['catalog']);
+  const stored = (await session.must(CATALOG_QUERY))[0]!['catalog'] as object;
+  const views = await session.must(VIEWS_QUERY);
+  const catalog = catalogSchema.parse({ ...stored, ...(views.length > 0 && { views }) });
   for (const error of versionErrors(commands, catalog, request.version)) {
     session.error({ kind: 'schema' }, error.offset, error);
   }

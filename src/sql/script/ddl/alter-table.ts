@@ -13,6 +13,7 @@ import { Alteration } from './alteration.ts';
 import { addColumn, changeType, dropColumn, renameColumn } from './columns.ts';
 import type { DdlCommand } from './command.ts';
 import { addConstraint, dropConstraint, validateConstraint } from './constraints.ts';
+import { dropAction } from './dependents.ts';
 import { renameIndex } from './indexes.ts';
 import { inSchemaOf } from './schema.ts';
 import { optionOf } from './trees.ts';
@@ -27,6 +28,10 @@ const WEAKEST = /^AT_(SetStatistics|(Set|Reset)Options|ClusterOn|DropCluster)$/;
 /** Actions on triggers, rules, row security and replica identity. */
 const SWITCHES = /^AT_(Enable|Disable|Force|NoForce|Replica)/;
 
+/** Actions that leave partitions alone. The index of a new key takes its own locks on them. */
+const PARENT_ONLY =
+  /^AT_(ChangeOwner|Replica\w+|Set(TableSpace|NotNull)|\w+(RowSecurity|Options|Logged|Rule))$/;
+
 export function alterTable(command: DdlCommand, statement: AlterTableStmt): void {
   const alteration = new Alteration(
     command,
@@ -39,6 +44,8 @@ export function alterTable(command: DdlCommand, statement: AlterTableStmt): void
 function addAction(alteration: Alteration, action: AlterTableCmd): void {
   const { command, tokens, table } = alteration;
   const { subtype = '', def, name = '' } = action;
+  const isKey = /^CONSTR_(UNIQUE|PRIMARY)$/.test(nodeAs(def, 'Constraint')?.contype ?? '');
+  alteration.recurses ||= !isKey && !PARENT_ONLY.test(subtype);
   if (WEAKEST.test(subtype)) return;
   if (SWITCHES.test(subtype)) {
     alteration.needs(subtype.includes('Trig') ? SHARE_ROW_EXCLUSIVE : ACCESS_EXCLUSIVE);
@@ -71,10 +78,10 @@ function addExclusiveAction(alteration: Alteration, action: AlterTableCmd): void
       changeType(alteration, command.name(name), column!);
       break;
     case 'AT_DropColumn':
-      dropColumn(alteration, command.name(name));
+      dropColumn(alteration, command.name(name), dropAction(action));
       break;
     case 'AT_DropConstraint':
-      dropConstraint(alteration, command.name(name));
+      dropConstraint(alteration, command.name(name), dropAction(action));
       break;
     case 'AT_SetNotNull':
       alteration.setNotNull(name);
@@ -115,6 +122,7 @@ export function rename(command: DdlCommand, statement: RenameStmt): void {
   const alteration = new Alteration(command, table);
   alteration.needs(ACCESS_EXCLUSIVE);
   alteration.change = 'column';
+  alteration.recurses = renameType === 'OBJECT_COLUMN' || renameType === 'OBJECT_TABCONSTRAINT';
   if (renameType === 'OBJECT_COLUMN') renameColumn(alteration, from, to);
   else if (renameType === 'OBJECT_TABCONSTRAINT') {
     table.constraints = table.constraints.map((each) => {

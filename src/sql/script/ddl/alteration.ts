@@ -25,10 +25,13 @@ export class Alteration {
   wantsNoRows = false;
   rewrite: Rewrite['how'] | null = null;
   moves = false;
+  /** Whether an action applies to the table's partitions too (ATSimpleRecursion). */
+  recurses = false;
   readonly widens: Widening[] = [];
   readonly columnChanges: ColumnChange[] = [];
   private mode: LockMode = SHARE_UPDATE_EXCLUSIVE;
   private readonly others: (readonly [SchemaTable, LockMode])[] = [];
+  private readonly checks: (() => void)[] = [];
   private readonly deferred: (() => void)[] = [];
 
   constructor(command: DdlCommand, table: SchemaTable) {
@@ -55,18 +58,17 @@ export class Alteration {
       const referenced = references && columns?.includes(column) && schema.table(references);
       if (referenced) this.lockOther(referenced, ACCESS_EXCLUSIVE);
     }
-    this.lockReferencing((columns) => columns.includes(column));
-  }
-
-  /** Locks the tables with a foreign key whose referenced columns pass `isAffected`. */
-  lockReferencing(isAffected: (columns: readonly string[]) => boolean): void {
-    const { schema } = this.command;
     for (const other of schema.referencing(this.table).map((name) => schema.table(name)!)) {
       const keys = other.constraints.filter(({ references }) => references === this.table.name);
-      if (keys.some(({ referencedColumns = [] }) => isAffected(referencedColumns))) {
+      if (keys.some(({ referencedColumns = [] }) => referencedColumns.includes(column))) {
         this.lockOther(other, ACCESS_EXCLUSIVE);
       }
     }
+  }
+
+  /** `addSteps` is called once the table's lock has been added, before any other step. */
+  first(addSteps: () => void): void {
+    this.checks.push(addSteps);
   }
 
   /** `addSteps` is called after the steps of the locks and the rewrite have been added. */
@@ -87,6 +89,7 @@ export class Alteration {
     const { columns, constraints } = this.table;
     const column = columns.get(name);
     const isProven = constraints.some(({ notNull, isValid }) => isValid && notNull === name);
+    this.recurses ||= !column?.notNull;
     this.scans ||= !isProven && !column?.notNull;
     if (column !== undefined) columns.set(name, { ...column, notNull: true });
   }
@@ -95,9 +98,12 @@ export class Alteration {
   finish(): void {
     const { command, table, rewrite: how, widens, wantsNoRows } = this;
     const { steps } = command;
-    command.lock(table, this.mode);
+    const isAlone = table.isPartitioned && !this.recurses;
+    if (isAlone) command.lockOnly(table, this.mode);
+    else command.lock(table, this.mode);
+    for (const addSteps of this.checks) addSteps();
     for (const [other, mode] of this.others) command.lock(other, mode);
-    for (const leaf of table.leaves) {
+    for (const leaf of isAlone ? [] : table.leaves) {
       if (wantsNoRows || (this.scans && how === null)) {
         steps.push({ kind: 'scan', wantsNoRows, ...leaf });
       }

@@ -3,6 +3,7 @@ import { type ColumnDef, findNodes, type Node, namesOf, nodeAs } from '../../par
 import type { Token } from '../lexer.ts';
 import type { Alteration } from './alteration.ts';
 import { addForeignKey, addKey } from './constraints.ts';
+import { type Action, checkColumn, dropKeys } from './dependents.ts';
 import { dropIndexNamed } from './indexes.ts';
 import { columnOf } from './trees.ts';
 import {
@@ -98,6 +99,7 @@ export function changeType(alteration: Alteration, name: Token, definition: Colu
   alteration.change = 'column';
   const retyped = { retypes: name.value, type: canonicalType(type) };
   alteration.columnChanges.push({ adds: null, drops: null, ...retyped });
+  alteration.first(() => checkColumn(command, table, name.value, 'retype'));
   alteration.lockForeignKeysOn(name.value);
   if (before === undefined && table.leaves.length > 0) {
     tokens.warn(name, `is not a known column of ${table.name}; the table is taken to be rewritten`);
@@ -121,12 +123,16 @@ export function changeType(alteration: Alteration, name: Token, definition: Colu
   });
 }
 
-/** The column's indexes are dropped with it. */
-export function dropColumn(alteration: Alteration, name: Token): void {
+/** The column's indexes and foreign keys are dropped with it. */
+export function dropColumn(alteration: Alteration, name: Token, action: Action): void {
   const { table, command } = alteration;
   alteration.change = 'column';
   alteration.columnChanges.push({ adds: null, drops: name.value });
   alteration.lockForeignKeysOn(name.value);
+  const keys = table.constraints.filter(({ columns }) => columns?.includes(name.value));
+  table.constraints = table.constraints.filter((each) => !keys.includes(each));
+  command.steps.push(...dropKeys(table, keys));
+  alteration.first(() => checkColumn(command, table, name.value, action));
   table.columns.delete(name.value);
   for (const index of table.indexes.filter(({ columns }) => columns.includes(name.value))) {
     alteration.later(() => dropIndexNamed(command, name, index.name));
@@ -140,7 +146,9 @@ export function renameColumn(alteration: Alteration, from: string, to: string): 
   const column = table.columns.get(from);
   table.columns.delete(from);
   if (column !== undefined) table.columns.set(to, column);
-  table.indexes = table.indexes.map((index) => {
-    return { ...index, columns: index.columns.map((each) => (each === from ? to : each)) };
+  const renamed = (names: readonly string[]) => names.map((each) => (each === from ? to : each));
+  table.indexes = table.indexes.map((index) => ({ ...index, columns: renamed(index.columns) }));
+  table.constraints = table.constraints.map((each) => {
+    return each.columns === undefined ? each : { ...each, columns: renamed(each.columns) };
   });
 }

@@ -100,6 +100,11 @@ export class DdlCommand {
     for (const target of locks) this.steps.push({ kind: 'lock', mode, nowait, ...target });
   }
 
+  /** Locks a table without its partitions. */
+  lockOnly({ locks }: SchemaTable, mode: LockMode): void {
+    this.lock({ locks: locks.slice(0, 1) }, mode);
+  }
+
   /** Writes catalog rows. */
   catalog(change: CatalogChange, table?: SchemaTable): void {
     this.steps.push({ kind: 'catalog', change, table: table?.locks[0]?.table ?? 0 });

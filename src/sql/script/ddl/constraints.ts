@@ -8,6 +8,7 @@ import {
 import { type Constraint, findNodes, type IndexElem, namesOf, nodeAs } from '../../parse/tree.ts';
 import type { Token } from '../lexer.ts';
 import type { Alteration } from './alteration.ts';
+import { type Action, checkIndex, dropKeys } from './dependents.ts';
 import { addIndex, dropIndexNamed, fillfactorOf, renameIndex } from './indexes.ts';
 import { inSchemaOf } from './schema.ts';
 import { columnOf } from './trees.ts';
@@ -110,7 +111,7 @@ export function validateConstraint(alteration: Alteration, name: Token): void {
   }
 }
 
-export function dropConstraint(alteration: Alteration, name: Token): void {
+export function dropConstraint(alteration: Alteration, name: Token, action: Action): void {
   const { tokens, table, command } = alteration;
   alteration.change = 'column';
   const constraint = table.constraints.find((each) => each.name === name.value);
@@ -118,12 +119,10 @@ export function dropConstraint(alteration: Alteration, name: Token): void {
   const referenced = constraint?.references && command.schema.table(constraint.references);
   if (referenced) {
     alteration.lockOther(referenced, ACCESS_EXCLUSIVE);
+    command.steps.push(...dropKeys(table, [constraint]));
     tokens.warn(name, 'is dropped, but a foreign key of the schema is still checked by writes');
   } else if (constraint === undefined && table.leaves.length > 0) {
-    const index = table.indexes.find((each) => each.name === inSchemaOf(table, name.value));
-    alteration.lockReferencing(
-      (columns) => index?.columns.every((each) => columns.includes(each)) ?? false,
-    );
+    alteration.first(() => checkIndex(command, inSchemaOf(table, name.value), action));
     alteration.later(() => dropIndexNamed(command, name, inSchemaOf(table, name.value)));
   }
 }

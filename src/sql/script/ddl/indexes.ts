@@ -1,6 +1,6 @@
 /** CREATE INDEX, DROP INDEX, ALTER INDEX and REINDEX. */
 import type { NewIndex } from '../../../postgres/commands/steps.ts';
-import { SHARE } from '../../../postgres/locking/lock-modes.ts';
+import { SHARE, SHARE_UPDATE_EXCLUSIVE } from '../../../postgres/locking/lock-modes.ts';
 import {
   type DropStmt,
   findNodes,
@@ -14,6 +14,7 @@ import {
 import type { Token } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import type { DdlCommand } from './command.ts';
+import { checkIndex, dropAction } from './dependents.ts';
 import { DEFAULT_DISTINCT, inSchemaOf, type SchemaColumn, type SchemaTable } from './schema.ts';
 import { columnOf, columnsIn, isOn, optionOf, pathIn, pathOf } from './trees.ts';
 import { columnOfType, isDeduplicated } from './types.ts';
@@ -87,6 +88,7 @@ export function addIndex(command: DdlCommand, table: SchemaTable, text: IndexTex
     columns: shape.columns,
     isAscending: shape.isAscending,
     record: null,
+    ...(text.unique && predicate === undefined && { uniqueKey: keys.map(nameOfKey) }),
   });
   command.steps.push({
     kind: 'create index',
@@ -180,6 +182,7 @@ export function dropIndexes(command: DdlCommand, statement: DropStmt): void {
   }
   for (const object of objects) {
     const index = command.index(pathIn(object), ifExists);
+    if (index !== null) checkIndex(command, index.name, dropAction(statement), !concurrently);
     if (index === null) command.catalog('column');
     else command.steps.push({ kind: 'drop index', index, concurrently, ifExists });
     if (isPgbenchKey(index?.name)) command.tokens.warn(command.start, KEEPS_PLANS);
@@ -238,8 +241,14 @@ export function reindex(command: DdlCommand, statement: ReindexStmt): void {
     if ((of?.inSchema?.locks.length ?? 0) > 1) command.outsideBlock = 'REINDEX INDEX';
   } else if (kind === 'table') {
     const table = command.table(relation);
+    if (table.isPartitioned) {
+      // Listing the partitions waits for their writers (indexcmds.c: ReindexPartitions).
+      command.outsideBlock = 'REINDEX TABLE';
+      command.lockOnly(table, concurrently ? SHARE_UPDATE_EXCLUSIVE : SHARE);
+      command.lock({ locks: table.locks.slice(1) }, SHARE);
+      steps.push({ kind: 'commit' });
+    }
     reindexAll([table]);
-    if (table.isPartitioned) command.outsideBlock = 'REINDEX TABLE';
   } else {
     const prefix = name === 'public' ? '' : `${name}.`;
     const isMeant = (table: SchemaTable) => kind === 'database' || inSchemaOf(table, '') === prefix;

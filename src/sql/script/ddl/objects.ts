@@ -16,11 +16,13 @@ import {
   type Node,
   nodeAs,
   type RangeVar,
+  type ViewStmt,
 } from '../../parse/tree.ts';
 import { Refusal } from '../problem.ts';
 import { ONLY_LOCKS } from './alter-table.ts';
 import type { DdlCommand } from './command.ts';
-import type { SchemaTable } from './schema.ts';
+import { checkRelation, dropAction, dropKeys } from './dependents.ts';
+import { type SchemaTable, viewObject } from './schema.ts';
 import { pathIn, pathOf } from './trees.ts';
 
 /** Objects that belong to a table. */
@@ -45,15 +47,47 @@ export function otherObject(command: DdlCommand, tree: Node, type: string | unde
   const owner = ownerOf(command, tree, type);
   if (owner !== null) {
     const [table, mode] = owner;
-    command.lock(table, mode);
+    if (isClonedToPartitions(tree, type)) command.lock(table, mode);
+    else command.lockOnly(table, mode);
     if (table.leaves.length > 0) tokens.warn(kind, ONLY_LOCKS);
   } else if (OTHERS.includes(kind.value) || kindOf(tree) === 'AlterDefaultPrivilegesStmt') {
-    if ('ViewStmt' in tree) lockRead(command, tree.ViewStmt.query);
-    if (command.start.value !== 'create' || replaces) {
+    if ('ViewStmt' in tree) createView(command, tree.ViewStmt);
+    if ('DropStmt' in tree && type === 'OBJECT_VIEW') dropViews(command, tree.DropStmt);
+    else if (command.start.value !== 'create' || replaces) {
       tokens.warn(kind, 'only writes catalog rows; queries that use it neither wait nor change');
     }
   } else throw new Refusal(kind, `is not supported; supported: ${OBJECTS.join(', ')}`, OBJECTS);
   command.catalog('default');
+}
+
+/** Whether the object is a row trigger. A trigger that is renamed or dropped is taken to be one. */
+function isClonedToPartitions(tree: Node, type: string | undefined): boolean {
+  return 'CreateTrigStmt' in tree ? tree.CreateTrigStmt.row === true : type === 'OBJECT_TRIGGER';
+}
+
+/** A view of the schema that is created again answers its queries as before. */
+function createView(command: DdlCommand, { view, query }: ViewStmt): void {
+  lockRead(command, query);
+  if (view === undefined) return;
+  const nameOf = (relation: RangeVar) => command.name(pathOf(relation)).value;
+  command.schema.newViews.set(nameOf(view), findNodes(query, 'RangeVar').map(nameOf));
+  command.steps.push({ kind: 'object', object: viewObject(nameOf(view)), exists: true });
+}
+
+function dropViews(command: DdlCommand, statement: DropStmt): void {
+  const { schema, steps, tokens } = command;
+  const names = (statement.objects ?? []).map((object) => command.name(pathIn(object)));
+  const together = names.map(({ value }) => value);
+  for (const name of names) {
+    const isInSchema = schema.base.views?.some((view) => view.name === name.value) ?? false;
+    const isKnown = schema.newViews.delete(name.value) || isInSchema;
+    if (!isKnown) {
+      tokens.warn(name, 'is not a known view; queries that use it neither wait nor fail');
+    }
+    const required = isKnown && !statement.missing_ok;
+    steps.push({ kind: 'object', object: viewObject(name.value), exists: false, required });
+    checkRelation(command, name.value, dropAction(statement), together);
+  }
 }
 
 /** The table of a trigger, a policy, a rule or new statistics, and the lock that it gets. */
@@ -81,7 +115,7 @@ function ownerOf(
 function lockKnown(command: DdlCommand, relations: readonly RangeVar[], mode: LockMode): void {
   for (const relation of relations) {
     const table = command.schema.table(command.name(pathOf(relation)).value);
-    if (table !== undefined) command.lock(table, mode);
+    if (table !== undefined) command.lockOnly(table, mode);
   }
 }
 
@@ -128,7 +162,9 @@ export function dropTables(command: DdlCommand, statement: DropStmt): void {
   const place = names[0]!;
   const tables = names.map((name) => command.tableNamed(name, ifExists));
   const cascades = statement.behavior === 'DROP_CASCADE';
-  for (const { name, locks, isPartitioned } of tables) {
+  const together = tables.map(({ name }) => name);
+  for (const table of tables) {
+    const { name, locks, isPartitioned } = table;
     if (isPartitioned)
       throw new Refusal(place, 'is itself partitioned; name one of its partitions');
     if (locks.length === 0) {
@@ -137,7 +173,13 @@ export function dropTables(command: DdlCommand, statement: DropStmt): void {
     }
     const drop = schema.base.dropCommand(name, ifExists, cascades || tables.length > 1);
     if (drop === null) throw new Refusal(place, 'can be dropped only in a planned script');
-    command.steps.push({ kind: 'drop table', table: locks[0]!.table, command: drop });
+    const step = { kind: 'drop table', table: locks[0]!.table, command: drop } as const;
+    command.steps.push(step, ...dropKeys(table, table.constraints));
+    if (schema.base.views?.some((view) => view.name === name)) {
+      command.steps.push({ kind: 'object', object: viewObject(name), exists: false });
+    }
+    // The drop has taken its locks, and takes effect only at the commit.
+    checkRelation(command, name, dropAction(statement), together);
   }
 }
 
@@ -147,7 +189,7 @@ export function comment(command: DdlCommand, { objtype, object }: CommentStmt): 
   if (isOfColumn || objtype === 'OBJECT_TABLE' || objtype === 'OBJECT_MATVIEW') {
     const path = pathIn(object);
     const name = command.name(isOfColumn && path.length > 1 ? path.slice(0, -1) : path);
-    command.lock({ locks: command.tableNamed(name).locks.slice(0, 1) }, SHARE_UPDATE_EXCLUSIVE);
+    command.lockOnly(command.tableNamed(name), SHARE_UPDATE_EXCLUSIVE);
   }
   command.catalog('attribute');
 }

@@ -22,11 +22,15 @@ export interface SchemaIndex {
   readonly isAscending: boolean;
   /** Null for an index that the script creates. */
   readonly record: IndexRecord | null;
+  /** The key columns, if it is unique and not partial, so that a foreign key can use it. */
+  readonly uniqueKey?: readonly string[];
 }
 
 export interface SchemaConstraint {
   /** Null if it is unknown, as for the schema's CHECK constraints. */
   readonly name: string | null;
+  /** For a foreign key of the schema, its name there. */
+  readonly inSchema?: string;
   /** For a foreign key, the referenced table. */
   readonly references?: string;
   /** For a foreign key, its columns in its own table and in the referenced one. */
@@ -44,13 +48,28 @@ export interface SchemaTable {
   readonly locks: readonly Target[];
   /** Those of `locks` that hold rows. */
   readonly leaves: readonly Target[];
+  /** The names of its partitions, at all levels. */
+  readonly partitions?: readonly string[];
   readonly isPartitioned: boolean;
   readonly columns: Map<string, SchemaColumn>;
   indexes: SchemaIndex[];
   constraints: SchemaConstraint[];
 }
 
+/** A view or a materialized view, with the tables and views that it reads. */
+export interface SchemaView {
+  readonly name: string;
+  readonly uses: readonly { readonly relation: string; readonly columns: readonly string[] }[];
+}
+
+/** The name of a view or a materialized view in `SchemaHistory`. */
+export function viewObject(name: string): string {
+  return `view ${name}`;
+}
+
 export interface Schema {
+  /** Absent if the schema has none, or its stored plans do not list them. */
+  readonly views?: readonly SchemaView[];
   /** Any table with rows, as the subject of statements that name none. */
   readonly relation: Relation | null;
   /** The names of all tables; null before the schema has been read, when any name is accepted. */
@@ -77,6 +96,8 @@ export const UNREAD_SCHEMA: Schema = {
 /** A schema with the changes that the earlier statements of one script have made. */
 export class ScriptSchema {
   readonly base: Schema;
+  /** The relations that each view of the script reads. */
+  readonly newViews = new Map<string, readonly string[]>();
   private readonly tables = new Map<string, SchemaTable>();
 
   constructor(base: Schema) {
