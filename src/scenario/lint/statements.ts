@@ -79,7 +79,7 @@ function unbroken(
       ...inserts.map(
         ([name]) =>
           `in Postgres that can break the INSERT without columns in ${name}, ` +
- 'which is not simulated',
+          'which is not simulated',
       ),
       ...naming(drops, false).map(
         (routine) =>

@@ -4,6 +4,9 @@ import { MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
 import { LOCK_MODE_NAMES } from '../../../src/postgres/locking/lock-modes.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
 import { buildWorld } from '../../../src/run/build/world.ts';
+import { loadScenario } from '../../../src/run/index.ts';
+import type { PlanRequest } from '../../../src/sql/compile/request.ts';
+import { ask } from '../../../src/sql/planner/ask.ts';
 import { FAILURES } from '../../../src/workload/events.ts';
 import { planned } from '../../helpers/planned.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
@@ -36,6 +39,7 @@ CREATE TABLE sales (id int PRIMARY KEY, kind int REFERENCES kinds (id), n int)
   PARTITION BY RANGE (id);
 CREATE TABLE sales_1 PARTITION OF sales FOR VALUES FROM (0) TO (100);
 CREATE TABLE sales_rest PARTITION OF sales DEFAULT;
+CREATE TRIGGER passing BEFORE UPDATE ON sales FOR EACH ROW EXECUTE FUNCTION pass();
 CREATE INDEX by_n ON sales (n);
 CREATE TABLE sales_2 (LIKE sales INCLUDING ALL);
 CREATE TABLE sales_3 (LIKE sales INCLUDING ALL, FOREIGN KEY (kind) REFERENCES kinds (id));
@@ -168,6 +172,7 @@ const COMMANDS = [
   ...['LOCK sales', 'LOCK ONLY sales', 'CREATE VIEW v AS SELECT * FROM sales'],
   'CREATE TRIGGER t BEFORE UPDATE ON sales FOR EACH ROW EXECUTE FUNCTION pass()',
   'CREATE TRIGGER t BEFORE UPDATE ON sales EXECUTE FUNCTION pass()',
+  'DROP TRIGGER passing ON sales',
   ...['CREATE POLICY p ON sales USING (true)', 'CREATE STATISTICS s ON kind, n FROM sales'],
   ...['CREATE TABLE n (day int REFERENCES days)', 'CREATE TABLE n (LIKE sales)'],
   ...alter('sales', [
@@ -332,6 +337,27 @@ test('migrations are rejected, or break views and routines, as on a real server'
   const described = (all: unknown[]) => HISTORY.map((sql, at) => `${at} ${sql}: ${all[at]}`);
   expect(described(states)).toEqual(described(expected));
 }, 120_000);
+
+test.each([
+  'DROP TABLE towns',
+  'ALTER TABLE towns DROP city',
+  'ALTER TABLE towns ALTER city TYPE name',
+])('%s gets a warning only if the stored plans list no views', async (sql) => {
+  const schema = 'CREATE TABLE towns (city text); CREATE VIEW names AS SELECT city FROM towns;';
+  const workload = {
+    schema,
+    transactions: { t: `${sql};` },
+    clients: { t: { run: 't', at: '1s' } },
+  };
+  const text = JSON.stringify({ servers: { main: {} }, workload });
+  const requests: PlanRequest[] = [];
+  loadScenario(text, { plans: (request) => void requests.push(request) });
+  const plans = await ask(postgres(), requests[0]!);
+  const warnings = () => JSON.stringify(loadScenario(text, { plans: () => plans }).warnings);
+  expect(warnings()).not.toContain('the view names');
+  delete plans.answer.catalog.views;
+  expect(warnings()).toContain('the view names');
+});
 
 const QUERIES = [
   'SELECT * FROM items WHERE id = 1',

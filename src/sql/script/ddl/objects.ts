@@ -71,6 +71,7 @@ function createView(command: DdlCommand, { view, query }: ViewStmt): void {
   if (view === undefined) return;
   const nameOf = (relation: RangeVar) => command.name(pathOf(relation)).value;
   command.schema.newViews.set(nameOf(view), findNodes(query, 'RangeVar').map(nameOf));
+  if (!command.schema.base.views?.some(({ name }) => name === nameOf(view))) return;
   command.steps.push({ kind: 'object', object: viewObject(nameOf(view)), exists: true });
 }
 
@@ -84,7 +85,7 @@ function dropViews(command: DdlCommand, statement: DropStmt): void {
     if (!isKnown) {
       tokens.warn(name, 'is not a known view; queries that use it neither wait nor fail');
     }
-    const required = isKnown && !statement.missing_ok;
+    const required = isInSchema && !statement.missing_ok;
     steps.push({ kind: 'object', object: viewObject(name.value), exists: false, required });
     checkRelation(command, name.value, dropAction(statement), together);
   }
