@@ -21,7 +21,7 @@ const TRANSACTIONS = {
   partitioned: 'CREATE INDEX by_a ON parts (a); REINDEX INDEX by_a;',
   cascade: 'TRUNCATE users CASCADE;',
   refresh: 'REFRESH MATERIALIZED VIEW sums;',
-  dropped: 'DROP TABLE orders; SELECT total FROM orders WHERE id = 1;',
+  dropped: 'DROP TABLE orders CASCADE; SELECT total FROM orders WHERE id = 1;',
   created: `CREATE TABLE notes (id serial PRIMARY KEY, author bigint REFERENCES users (id));
 CREATE INDEX notes_author ON notes (author);
 CREATE FUNCTION f() RETURNS trigger AS $$ BEGIN RETURN NEW; END $$ LANGUAGE plpgsql;
