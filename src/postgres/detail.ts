@@ -2,7 +2,7 @@
  * An event source too fine-grained for the trace and its digest. It costs almost nothing without
  * observers, and observers cannot change the run.
  */
-export class Detail<Fields extends number[]> {
+export class Detail<Fields extends unknown[]> {
   /** Lets emitters skip computing the fields when there are no observers. */
   isObserved = false;
   private readonly observers: ((...fields: Fields) => void)[] = [];

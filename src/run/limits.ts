@@ -1,9 +1,8 @@
 /** Warns when a result reflects a limit of the set-up rather than the speed of the servers. */
 import { formatCount, formatNumber, formatPercent, formatSeconds } from '../kernel/format.ts';
-import { NEVER } from '../kernel/time.ts';
 import { type Metrics, read } from '../measure/reading.ts';
 import { limitingResource, resourcesOf, SATURATED } from '../measure/utilization/resources.ts';
-import { type Warning, warnIf } from '../measure/warnings.ts';
+import type { Warning } from '../measure/warnings.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { Run } from '../scenario/variants.ts';
 
@@ -19,20 +18,7 @@ export function limitWarnings(run: Run, metrics: Metrics): Warning[] {
     ...sessionLimits(run, metrics),
     ...coldCaches(metrics),
     ...fullCaches(metrics),
-    ...abandonedCommits(run.scenario, metrics),
   ];
-}
-
-/** The ledger knows a commit only if its record was written when the client gave up. */
-function abandonedCommits({ workload }: Scenario, metrics: Metrics): Warning[] {
-  const hasDeadline = [...workload.clients.values()].some(
-    ({ limits }) => (limits?.deadline ?? NEVER) !== NEVER,
-  );
-  return warnIf(
-    hasDeadline && read(metrics).exceeds('commits.unknown'),
-    { code: 'model-limit' },
-    'commits.phantom is a lower bound: it leaves out writes that commit after their deadline',
-  );
 }
 
 /** Names each server that rejected connections, which clients may see as any connection error. */

@@ -1,6 +1,8 @@
 /** Detects a load that cannot be sustained, whatever the scenario's checks say. */
+import { formatPercent } from '../kernel/format.ts';
 import { toSeconds } from '../kernel/time.ts';
-import { type Match, type Metrics, read } from '../measure/reading.ts';
+import { type Match, type Metrics, read, totalOf } from '../measure/reading.ts';
+import { metricsOf } from '../scenario/checks/expression.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { ClientGroup } from '../scenario/workload-model.ts';
 import type { Measured } from './utilization.ts';
@@ -30,6 +32,33 @@ export function overloadOf(run: Run, result: Measured): string | null {
   if (!read(metrics).exceeds('latency.count')) return 'no transaction completes';
   const lagging = laggingReplica(run, metrics, seconds);
   return lagging === null ? writeBackOverload(result) : `the lag of ${lagging} grows`;
+}
+
+/** The SQLSTATEs of requests that are shed, time out, or get no connection in time. */
+const DROPPED = /^(08|53|57014)/;
+/** The share of its requests that a group may drop: a tenth of those beyond a 99th percentile. */
+const DROPPED_SHARE = 0.001;
+
+/**
+ * Describes a group whose deadline, retries or load shedding turn slow requests into errors, which
+ * no latency includes; null if there is none. A limit on `errors` in `slo` replaces this check.
+ */
+export function droppedLoadOf({ scenario }: Run, metrics: Metrics): string | null {
+  const checked = scenario.slo.flatMap((check) => metricsOf(check)).map(({ name }) => name);
+  const allowed = checked.some((name) => /latency\.(.+\.)?(p999|max)$/.test(name))
+    ? 0
+    : DROPPED_SHARE;
+  for (const { name, limits } of scenario.workload.clients.values()) {
+    if (!limits || checked.includes('errors') || checked.includes(`clients.${name}.errors`))
+      continue;
+    const errors = read(metrics, `clients.${name}`).all('errors.<sqlstate>');
+    const dropped = totalOf(errors.filter(({ subject }) => DROPPED.test(subject)));
+    const requests = dropped + read(metrics, `clients.${name}`).amount('latency.count');
+    if (dropped <= allowed * requests) continue;
+    const share = formatPercent(dropped / requests, 1);
+    return `${share} of the requests of ${name} are shed or time out`;
+  }
+  return null;
 }
 
 /** Describes a disk that cannot keep up once write-back begins; null if there is none. */

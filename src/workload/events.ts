@@ -1,5 +1,6 @@
 import type { Topic, Trace } from '../kernel/index.ts';
 import { Detail } from '../postgres/detail.ts';
+import type { CommitRecord } from '../postgres/protocol/statement.ts';
 
 /** The trace events that clients emit. Sessions are numbered across all groups. */
 export class WorkloadEvents {
@@ -29,6 +30,11 @@ export class WorkloadEvents {
   >;
   /** The commit record of an unknown outcome. `branch` is -1 if no record was inserted. */
   readonly commitUnknown: Topic<[session: number, branch: number, lsn: number]>;
+  /**
+   * Follows `commitUnknown` if the client timed out, so that the server may still commit. `records`
+   * returns the commit records that the request has inserted since then.
+   */
+  readonly commitAbandoned = new Detail<[records: () => readonly CommitRecord[]]>();
   /** A session connected to a server, or failed to. */
   readonly connected: Topic<[session: number]>;
   readonly connectionFailed: Topic<[session: number, failure: number]>;

@@ -51,6 +51,8 @@ export class Session {
   /** The statement that awaits a reply. `failure` is the script's error, if any. */
   private statement: Statement | null = null;
   private failure: string | null = null;
+  /** The batch that got no answer, until its outcome is reported. */
+  private silentBatch: Batch | null = null;
   /** The resources that the transaction's statements used; null if none are counted. */
   private used: StatementUsage | null = null;
   /** Whether the session is inside a transaction block. */
@@ -418,6 +420,7 @@ export class Session {
       return;
     }
     // No answer came, so every commit of the batch is unknown. `failed` reports the last one.
+    this.silentBatch = batch;
     const committed = batch.started.filter(({ commit }) => commit?.branch);
     this.statement = committed.pop() ?? batch.segments.flat().find(({ commit }) => commit) ?? null;
     const { events } = this.group.context;
@@ -490,13 +493,15 @@ export class Session {
     const { index } = arrival.script;
     const isUnknown = this.isSilent() && commit;
     const { deadline } = this.connections;
-    if (this.isOverdue() && this.failure!.endsWith('timed out')) this.failure = DEADLINE_EXCEEDED;
+    const hasTimedOut = this.failure!.endsWith('timed out');
+    if (this.isOverdue() && hasTimedOut) this.failure = DEADLINE_EXCEEDED;
     const timeLeft = deadline === null ? null : deadline - sim.now;
     const retries = !isUnknown && this.attempts.retries(arrival, this.failure!, timeLeft);
     this.guard?.release(this.index);
-    if (isUnknown) this.reportUnknown(index, commit);
+    if (isUnknown) this.reportUnknown(index, commit, hasTimedOut);
     else if (retries) events.retried.emit(this.number, index);
     else events.failed.emit(this.number, index, failureIndex(this.failure!));
+    this.silentBatch = null;
     if (this.connections.isOpen && this.inBlock) {
       this.send(statement('rollback', null, 0, prepared));
       while (!this.answered()) yield this.connections.wait();
@@ -517,9 +522,14 @@ export class Session {
     events.failed.emit(this.number, pending.script.index, failureIndex(this.failure!));
   }
 
-  private reportUnknown(transaction: number, commit: CommitRecord): void {
+  private reportUnknown(transaction: number, commit: CommitRecord, hasTimedOut: boolean): void {
     const { events } = this.group.context;
     events.unknown.emit(this.number, transaction);
     events.commitUnknown.emit(this.number, commit.branch?.index ?? -1, commit.lsn);
+    if (!hasTimedOut) return;
+    const sent = this.silentBatch?.started ?? [this.statement!];
+    const inserted = () => sent.flatMap((each) => (each.commit?.branch ? each.commit : []));
+    const known = inserted().length;
+    events.commitAbandoned.emit(() => inserted().slice(known));
   }
 }

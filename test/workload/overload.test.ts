@@ -47,13 +47,15 @@ describe('a deadline', () => {
     expect(metrics['clients.app.queue.longest_wait']).toBeLessThanOrEqual(0.2);
   });
 
-  test('warns that abandoned writes may commit uncounted', () => {
-    const sql = 'UPDATE pgbench_accounts SET abalance = 1 WHERE aid = 1';
-    const warns = (deadline) => {
-      const { result } = play(`rate: 2/s, deadline: ${deadline}`, { sql, cost: '50ms' });
-      return result.warnings.some((text) => text.startsWith('commits.phantom is a lower bound'));
-    };
-    expect([warns('20ms'), warns('2s')]).toEqual([true, false]);
+  const UPDATE = 'UPDATE pgbench_accounts SET abalance = 1 WHERE aid = 1';
+  test.each([
+    ['deadline: 20ms', UPDATE, 6],
+    ['socket_timeout: 20ms', UPDATE, 6],
+    ['deadline: 20ms', `${UPDATE} \\; ${READ}`, 6],
+    ['deadline: 20ms, cancel_abandoned: true', UPDATE, 0],
+  ])('counts the writes that commit after %s: %s', (limit, sql, committed) => {
+    const { metrics } = play(`count: 1, every: 1s, starts: 1ms, ${limit}`, { sql, cost: '200ms' });
+    expect([metrics['commits.unknown'], metrics['commits.phantom']]).toEqual([6, committed]);
   });
 
   test('leaves the server working, unless the statement is cancelled', () => {

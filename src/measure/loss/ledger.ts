@@ -2,6 +2,7 @@ import { FLUSHER_SESSION } from '../../caching/flusher.ts';
 import type { DeferredWrite } from '../../caching/node.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
+import type { CommitRecord } from '../../postgres/protocol/statement.ts';
 import type { DistributedCommit } from '../../sharding/distributed-commit.ts';
 import { groupsOfSessions, type Observed, type ObservedServer, sessionName } from '../observed.ts';
 import { LeaderHistory } from '../outages/leader-history.ts';
@@ -60,7 +61,9 @@ const MOST_LOSSES = 100_000;
  */
 export class Ledger {
   readonly acknowledged = new CommitColumns();
-  readonly unknown = new CommitColumns();
+  private readonly unanswered = new CommitColumns();
+  /** By row of `unanswered`: lists the records inserted after the client had timed out. */
+  private readonly lateRecords = new Map<number, () => readonly CommitRecord[]>();
   private readonly run: Observed;
   private readonly leaders: LeaderHistory;
   private readonly crashes: CrashLosses;
@@ -74,8 +77,25 @@ export class Ledger {
       this.acknowledged.push(session, branch, lsn, at, unreplicated);
     });
     run.workload.commitUnknown.observe((at, session, branch, lsn) => {
-      this.unknown.push(session, branch, lsn, at, 0);
+      this.unanswered.push(session, branch, lsn, at, 0);
     });
+    run.workload.commitAbandoned.observe((records) => {
+      this.lateRecords.set(this.unanswered.length - 1, records);
+    });
+  }
+
+  /** The commits with an unknown outcome, each with the record that it has by now. */
+  get unknown(): CommitColumns {
+    const { unanswered } = this;
+    const all = new CommitColumns();
+    for (let row = 0; row < unanswered.length; row++) {
+      const [session, at] = [unanswered.session(row), unanswered.at(row)];
+      const late = this.lateRecords.get(row)?.() ?? [];
+      if (unanswered.branch(row) >= 0 || late.length === 0)
+        all.push(session, unanswered.branch(row), unanswered.lsn(row), at, 0);
+      for (const { branch, lsn } of late) all.push(session, branch!.index, lsn, at, 0);
+    }
+    return all;
   }
 
   /** The outcome of all commits. Computed on first use, so read it only after the run. */

@@ -6,7 +6,7 @@ import { loadAt } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import { decidingResult } from '../confirmation.ts';
-import { overloadOf } from '../overload.ts';
+import { droppedLoadOf, overloadOf } from '../overload.ts';
 import type { SimulationRequest } from '../simulator.ts';
 import { bottleneck, utilizations } from '../utilization.ts';
 import { idleGroupOf, isBudgetOrFloor, scopeOf } from '../window.ts';
@@ -39,7 +39,8 @@ export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
   const { metrics } = result;
   const { scenario } = run;
   const isFullRun = isWhole(trial);
-  const overload = isFullRun ? null : overloadOf(run, result);
+  const dropped = scenario.faults.length === 0 ? droppedLoadOf(run, metrics) : null;
+  const overload = isFullRun ? dropped : overloadOf(run, result);
   const failed = checksOf(trial).flatMap(({ result: outcome }, i) => {
     if (outcome === null || outcome.holds) return [];
     // A budget or floor limits only loads above today's, and only if it passes today.

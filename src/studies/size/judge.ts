@@ -4,6 +4,7 @@ import { formatPercent } from '../../kernel/format.ts';
 import { highestOf, read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, evaluate, metricsOf } from '../../scenario/checks/expression.ts';
+import { droppedLoadOf } from '../overload.ts';
 import { diskDemand } from '../utilization.ts';
 import { idleGroupOf } from '../window.ts';
 import type { Trial } from './candidate.ts';
@@ -165,6 +166,7 @@ export function wholeResults(
   const known = screened.length > 0 ? screeningResults(plan, screened) : [];
   const applies = (check: Comparison) =>
     plan.hasFaults ? !isAssumed(plan, check) : !isAboutFailure(check);
+  const dropped = plan.isVarying && !plan.hasFaults && droppedLoadOf(whole.run, result.metrics);
   const unfinished = (name: string) =>
     violated(`${name} == 0`, 'the outage had not ended when the run did');
   return [
@@ -176,6 +178,7 @@ export function wholeResults(
     ),
     ...(plan.hasFaults ? unfinishedOutages(plan, result).map(unfinished) : crashesIn(result)),
     ...(plan.hasFaults || plan.isVarying ? [] : [sustainedResult([whole])]),
+    ...(dropped ? [{ text: SUSTAINED, left: 1, right: 0, holds: false, reason: dropped }] : []),
   ];
 }
 

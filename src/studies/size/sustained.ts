@@ -2,12 +2,13 @@
 import type { RunResult } from '../../measure/result.ts';
 import { evaluate } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { overloadOf } from '../overload.ts';
+import { droppedLoadOf, overloadOf } from '../overload.ts';
 
-/** Returns why the load cannot be sustained, or null. Errors are left to the caller. */
+/** Returns why the load is dropped or cannot be sustained, or null. Ignores other errors. */
 export function unsustained(run: Run, result: RunResult): string | null {
   const metrics = { ...result.metrics, errors: 0 };
-  return overloadOf(run, canSlowDown(run, result) ? { metrics } : { ...result, metrics });
+  const measured = canSlowDown(run, result) ? { metrics } : { ...result, metrics };
+  return droppedLoadOf(run, result.metrics) ?? overloadOf(run, measured);
 }
 
 /** Whether the clients are closed loops that still meet `slo` once write-back slows them down. */

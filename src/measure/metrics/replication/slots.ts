@@ -159,6 +159,8 @@ export const slotFamily: MetricFamily = {
     const { postgres, instances } = run;
     const servers = instances.map(({ server }) => new ServerSlots(run, server));
     postgres.slot.observe((_, server) => servers[server]!.notice());
+    // A crash releases the slots without an event for each.
+    postgres.state.observe((_, server) => servers[server]?.notice());
     postgres.slotInvalidated.observe((_, server, slot) => servers[server]!.invalidated(slot));
     postgres.walFiles.observe((_, server) => servers[server]!.notice());
     postgres.flushed.observe((_, server, lsn) => servers[server]!.flushed(lsn));
