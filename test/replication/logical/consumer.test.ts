@@ -100,3 +100,19 @@ describe('a change-data-capture consumer', () => {
     expect(warnings(scenario('consumer: {}, starts: 1s')).join()).toContain('only to subscribers');
   });
 });
+
+describe('the slot of a consumer', () => {
+  test.each(['crash', 'power_off'])('is inactive from a %s of its server', (kind) => {
+    const fault = `faults: [{at: 20s, ${kind}: pg1}]`;
+    expect(run(scenario(consumer(''), '', fault)).slot('active')).toBeCloseTo(20 / SECONDS, 2);
+  });
+
+  test('is inactive once wal_sender_timeout notices a broken link', () => {
+    const fault = 'network: {zones: {a: r, b: r}}\nfaults: [{at: 20s, partition: [[a], [b]]}]';
+    const text = scenario(consumer('zone: b'), 'wal_sender_timeout: 12s', fault);
+    const active = run(text.replace('pg1: {}', 'pg1: {zone: a}')).slot('active');
+    // The last reply came at most one flush interval before the fault.
+    expect(active * SECONDS).toBeGreaterThan(20 + 12 - 5.1);
+    expect(active * SECONDS).toBeLessThan(20 + 12.1);
+  });
+});
