@@ -14,6 +14,7 @@ import { CacheCounts, type CacheObserver } from './events.ts';
 import type { Value } from './keyspace.ts';
 import { CacheNode, type Change, COMMAND_BYTES, type DeferredWrite } from './node.ts';
 import { ReplicaLink } from './replica-link.ts';
+import type { ResultTags } from './result-tags.ts';
 import type { CacheSettings } from './settings.ts';
 
 export interface CacheOptions {
@@ -51,6 +52,8 @@ export class Cache {
   readonly deferred: DeferredWrite[] = [];
   /** The other members of the invalidation mesh. */
   peers: readonly Cache[] = [];
+  /** Null unless the cache or one of its peers holds results of transactions. */
+  resultTags: ResultTags | null = null;
   observer: CacheObserver | null = null;
   private readonly sharesHost: boolean;
   /** The accepted writes that are neither flushed nor lost. */
@@ -103,13 +106,27 @@ export class Cache {
     });
   }
 
-  /** Deletes the rows' entries with one command. */
-  *invalidate(from: Host, rows: readonly RowId[], timeout = this.settings.timeout): Process {
+  /**
+   * Deletes with one command the rows' entries, and the results that have read those rows. The rows
+   * of `kept` have been written through, and keep their own entries.
+   */
+  *invalidate(
+    from: Host,
+    rows: readonly RowId[],
+    timeout = this.settings.timeout,
+    kept: readonly RowId[] = [],
+  ): Process {
     const { invalidateAgain } = this.settings;
-    if (invalidateAgain !== null)
-      this.sim.spawn(this.deleteLater(from, rows, invalidateAgain, timeout));
-    this.counts.invalidations += rows.length;
-    if (!(yield* this.delete(from, rows, timeout))) this.counts.lostInvalidations += rows.length;
+    const send = () =>
+      this.call(from, 0, timeout, () => {
+        for (const row of rows) this.change({ kind: 'delete', row });
+        if (this.resultTags !== null) this.deleteResultsOf([...rows, ...kept]);
+        return true;
+      });
+    if (invalidateAgain !== null) this.sim.spawn(this.sendLater(send, invalidateAgain));
+    const count = rows.length + kept.length;
+    this.counts.invalidations += count;
+    if (!(yield* send())) this.counts.lostInvalidations += count;
   }
 
   /** Sends an invalidation to each mesh peer, once and without waiting. */
@@ -128,24 +145,24 @@ export class Cache {
       this.unflushed.delete(write);
       write.isDequeued = true;
     }
-    if (this.primary.isRunning) this.change({ kind: 'dequeue', writes });
+    if (!this.primary.isRunning) return;
+    this.change({ kind: 'dequeue', writes });
+    // Results come from Postgres, which has a deferred write only now.
+    const { invalidate } = this.settings;
+    if (this.resultTags === null || invalidate === 'none' || invalidate === 'notify') return;
+    const rows = writes.map(({ value }) => value.row);
+    this.deleteResultsOf(rows);
+    this.broadcast(this.primary.host, rows);
   }
 
-  private *deleteLater(
-    from: Host,
-    rows: readonly RowId[],
-    delay: Nanoseconds,
-    timeout: Nanoseconds,
-  ): Process {
+  private *sendLater(send: () => Calling<boolean>, delay: Nanoseconds): Process {
     yield this.sim.hold(delay);
-    yield* this.delete(from, rows, timeout);
+    yield* send();
   }
 
-  private delete(from: Host, rows: readonly RowId[], timeout: Nanoseconds): Calling<true> {
-    return this.call(from, 0, timeout, () => {
-      for (const row of rows) this.change({ kind: 'delete', row });
-      return true;
-    });
+  private deleteResultsOf(changed: readonly RowId[]): void {
+    for (const tag of changed.flatMap((row) => this.resultTags!.ofChange(row)))
+      for (const row of this.primary.keys.tagged(tag)) this.change({ kind: 'delete', row });
   }
 
   /**

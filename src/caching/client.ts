@@ -32,6 +32,9 @@ export class CacheClient {
   /** The rows that the open transaction has changed, and the values that it has written through. */
   private changed: RowId[] = [];
   private writtenThrough: Value[] = [];
+  /** The rows that the result being loaded has read. The first `versioned` have their version. */
+  private sources: Value[] = [];
+  private versioned = 0;
 
   constructor(cache: Cache, tables: CachedTables, host: Host, session: number) {
     this.cache = cache;
@@ -48,6 +51,8 @@ export class CacheClient {
   *lookUpResult(name: string, started: Execution): Generator<undefined, Execution, undefined> {
     const { cache } = this;
     const ahead = new ReadAhead(name, started);
+    this.sources = [];
+    this.versioned = 0;
     this.isLoadingResult = !(yield* this.read(
       cache.resultId(ahead.key),
       cache.settings.resultBytes,
@@ -59,8 +64,18 @@ export class CacheClient {
 
   /** Runs when the transaction whose result was missing has succeeded. */
   *storeResult(): Process {
+    const { value } = this.miss!;
     this.isLoadingResult = false;
+    this.versionSources();
+    value.sources = this.sources;
+    value.tags = this.sources.flatMap(({ row }) => this.cache.resultTags!.ofRead(row));
     yield* this.fill(true);
+  }
+
+  /** Gives the rows that were read last the versions that their statement saw. */
+  private versionSources(): void {
+    for (; this.versioned < this.sources.length; this.versioned++)
+      this.cache.observer?.loaded(this.session, this.sources[this.versioned]!);
   }
 
   /** Runs when a script has failed. */
@@ -73,6 +88,7 @@ export class CacheClient {
   *intercept(routed: Statement, inBlock: boolean): Answering {
     const statement = unsharded(routed);
     if (this.isLoadingResult) {
+      this.versionSources();
       this.noteSent(statement);
       return false;
     }
@@ -101,21 +117,25 @@ export class CacheClient {
 
   /** Records statements that go to Postgres without a look at the cache. */
   bypass(statements: readonly Statement[]): void {
-    if (!this.isLoadingResult)
-      this.cache.counts.uncachedReads += statements.filter(readsTables).length;
+    if (this.isLoadingResult) this.versionSources();
+    else this.cache.counts.uncachedReads += statements.filter(readsTables).length;
     for (const statement of statements) this.noteSent(unsharded(statement));
   }
 
   /** Records a statement that goes to Postgres, so that the rows it changes are invalidated. */
   private noteSent(statement: Statement): void {
-    const { counts } = this.cache;
+    const { counts, resultTags } = this.cache;
     const { relation } = statement;
     counts.statements++;
     counts.sentStatements++;
+    if (this.isLoadingResult)
+      for (const row of resultTags!.rowsRead(statement)) this.sources.push(new Value(row, 0));
+    if (resultTags !== null) this.changed.push(...resultTags.rowsWritten(statement));
     if (!changesExistingRows(statement) || (relation && !this.tables.has(relation))) return;
     const keys = changedKeys(statement);
     if (keys === null) counts.untrackedWrites++;
-    else for (const key of keys) this.changed.push(this.tables.rowId(relation!, key));
+    else if (resultTags === null)
+      for (const key of keys) this.changed.push(this.tables.rowId(relation!, key));
   }
 
   /**
@@ -138,7 +158,9 @@ export class CacheClient {
       cache.broadcast(host, [...changed, ...writtenThrough.map(({ row }) => row)]);
     }
     const deletes = invalidate === 'on-write' || invalidate === 'mesh';
-    if (deletes && changed.length > 0) yield* cache.invalidate(host, changed);
+    const kept = cache.resultTags === null ? [] : writtenThrough.map(({ row }) => row);
+    if (deletes && changed.length + kept.length > 0)
+      yield* cache.invalidate(host, changed, cache.settings.timeout, kept);
   }
 
   private *read(row: RowId, bytes: number): Answering {

@@ -7,6 +7,8 @@ import type { Relation, Statement } from '../postgres/protocol/statement.ts';
 export interface CachedTables {
   has(relation: Relation): boolean;
   rowId(relation: Relation, key: number): RowId;
+  /** The name of the table with this relation number, or of its partitioned table. */
+  familyOf(relation: number): string;
   /** The memory that one of the table's entries takes. */
   entryBytes(relation: Relation): number;
 }

@@ -4,7 +4,10 @@
  */
 import { type Nanoseconds, NEVER, type Random, SECOND } from '../kernel/index.ts';
 import type { RowId } from '../postgres/locking/row-locks.ts';
+import type { Tag } from './result-tags.ts';
 import type { CacheSettings } from './settings.ts';
+
+const NONE: readonly never[] = [];
 
 /** One version of a row in a cache. The model stores no data. */
 export class Value {
@@ -14,6 +17,9 @@ export class Value {
   version = 0;
   /** Set if the write that produced it will never be in Postgres. */
   isAbandoned = false;
+  /** For a transaction's result: the versions of the rows that it has read, and their tags. */
+  sources: readonly Value[] = NONE;
+  tags: readonly Tag[] = NONE;
 
   constructor(row: RowId, bytes: number) {
     this.row = row;
@@ -44,6 +50,7 @@ type Limits = Pick<CacheSettings, 'ttl' | 'memoryBytes' | 'policy'>;
 export class Keyspace {
   usedBytes = 0;
   private readonly byRow = new Map<RowId, Entry>();
+  private readonly byTag = new Map<Tag, Set<RowId>>();
   private entries: Entry[] = [];
   /** Entries in order of expiry, from `expired` on. All have the same TTL. */
   private expiring: Entry[] = [];
@@ -103,9 +110,16 @@ export class Keyspace {
     this.delete(value.row);
     const entry = { value, storedAt, usedAt: storedAt, frequency, index: this.entries.length };
     this.byRow.set(value.row, entry);
+    for (const tag of value.tags)
+      this.byTag.set(tag, (this.byTag.get(tag) ?? new Set<RowId>()).add(value.row));
     this.entries.push(entry);
     this.usedBytes += value.bytes;
     if (this.limits.ttl !== null) this.expiring.push(entry);
+  }
+
+  /** Returns the entries that have a tag. */
+  tagged(tag: Tag): RowId[] {
+    return [...(this.byTag.get(tag) ?? NONE)];
   }
 
   delete(row: RowId): void {
@@ -115,6 +129,7 @@ export class Keyspace {
 
   clear(): void {
     this.byRow.clear();
+    this.byTag.clear();
     this.entries = [];
     this.expiring = [];
     this.candidates = [];
@@ -135,6 +150,11 @@ export class Keyspace {
     }
     entry.index = -1;
     this.byRow.delete(entry.value.row);
+    for (const tag of entry.value.tags) {
+      const rows = this.byTag.get(tag);
+      rows?.delete(entry.value.row);
+      if (rows?.size === 0) this.byTag.delete(tag);
+    }
     this.usedBytes -= entry.value.bytes;
   }
 

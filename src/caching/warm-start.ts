@@ -9,6 +9,7 @@ import { type Nanoseconds, NEVER, type Random, SECOND } from '../kernel/index.ts
 import { endsBlock } from '../postgres/executor/statement-rows.ts';
 import type { RowId } from '../postgres/locking/row-locks.ts';
 import type { Execution } from '../postgres/protocol/client-steps.ts';
+import type { Statement } from '../postgres/protocol/statement.ts';
 import type { Cache } from './cache.ts';
 import {
   type CachedTables,
@@ -20,6 +21,7 @@ import {
 } from './keys.ts';
 import { Value } from './keyspace.ts';
 import { ReadAhead } from './read-ahead.ts';
+import type { Tag } from './result-tags.ts';
 
 /** The part of a workload's script that draws its statements. */
 interface Script {
@@ -46,6 +48,13 @@ const MOST_SESSIONS = 1000;
 /** A use of a key: a read, with the size of its entry, or a write that deletes the entry. */
 type KeyUse = readonly [row: RowId, bytes: number | null];
 
+/** A past transaction's uses of keys, and the rows that its result has read or that it changed. */
+interface Uses {
+  readonly keys: KeyUse[];
+  readonly read: RowId[];
+  readonly written: RowId[];
+}
+
 export function startWarm(cache: Cache, tables: CachedTables, load: readonly PastLoad[]): void {
   const { ttl, memoryBytes } = cache.settings;
   const random = cache.sim.random(`cache/${cache.name}/past`);
@@ -55,18 +64,26 @@ export function startWarm(cache: Cache, tables: CachedTables, load: readonly Pas
   const gap = SECOND / rate;
   const draws = Math.min(MOST_DRAWS, ttl === null ? NEVER : (TTLS * ttl) / gap);
   const decided = new Set<RowId>();
+  const changedSince = new Set<Tag>();
   const entries: { value: Value; age: Nanoseconds }[] = [];
   let freeBytes = memoryBytes;
   for (let i = 0, lastNew = 0; i < draws && i - lastNew < MOST_DRAWS_IN_VAIN; i++) {
     const age = Math.round(i * gap);
-    for (const [row, bytes] of keyUses(cache, tables, ...draw()).reverse()) {
+    const { keys, read, written } = usesOf(cache, tables, ...draw());
+    const tags = read.flatMap((row) => cache.resultTags!.ofRead(row));
+    for (const row of written)
+      for (const tag of cache.resultTags!.ofChange(row)) changedSince.add(tag);
+    for (const [row, bytes] of keys.reverse()) {
       if (decided.has(row)) continue;
       decided.add(row);
-      if (bytes === null || bytes > freeBytes) continue;
+      if (bytes === null || bytes > freeBytes || tags.some((tag) => changedSince.has(tag)))
+        continue;
       lastNew = i;
       if (ttl !== null && random.exponential(ttl) < age) continue;
       freeBytes -= bytes;
       const value = new Value(row, bytes);
+      value.sources = read.map((source) => new Value(source, 0));
+      value.tags = tags;
       entries.push({ value, age: ttl === null ? age : Math.floor(random.uniform() * ttl) });
     }
   }
@@ -90,28 +107,39 @@ function transactionDrawer(load: readonly PastLoad[], rate: number, random: Rand
   };
 }
 
-function keyUses(cache: Cache, tables: CachedTables, script: Script, execution: Execution) {
+function usesOf(cache: Cache, tables: CachedTables, script: Script, execution: Execution): Uses {
   const { results, resultBytes, invalidate, pattern } = cache.settings;
-  const uses: KeyUse[] = [];
+  const { resultTags } = cache;
   if (results.includes(script.name)) {
-    uses.push([cache.resultId(new ReadAhead(script.name, execution).key), resultBytes]);
-    return uses;
+    const ahead = new ReadAhead(script.name, execution);
+    const read = [...statementsOf(ahead)].flatMap(([each]) => resultTags!.rowsRead(each));
+    return { keys: [[cache.resultId(ahead.key), resultBytes]], read, written: [] };
   }
+  const keys: KeyUse[] = [];
+  const written: RowId[] = [];
   let inBlock = false;
+  for (const [statement, isBatched] of statementsOf(execution)) {
+    const { relation, verb, key } = statement;
+    const isSimple = !isBatched && whyUncacheable(statement, inBlock) === null;
+    inBlock = verb === 'begin' || (inBlock && !endsBlock(verb));
+    const isNoticed = invalidate !== 'none' && (invalidate !== 'notify' || verb !== 'insert');
+    if (resultTags !== null && isNoticed) written.push(...resultTags.rowsWritten(statement));
+    if (relation === null || !tables.has(relation)) continue;
+    if (isSimple && (readsTables(statement) || (verb === 'update' && pattern !== 'cache-aside')))
+      keys.push([tables.rowId(relation, key), tables.entryBytes(relation)]);
+    else if (invalidate !== 'none' && changesExistingRows(statement))
+      for (const each of changedKeys(statement) ?? [])
+        keys.push([tables.rowId(relation, each), null]);
+  }
+  return { keys, read: [], written };
+}
+
+function* statementsOf(
+  execution: Execution,
+): Generator<[statement: Statement, isBatched: boolean]> {
   for (let step = execution.next(); step !== null && step !== 'no value'; step = execution.next()) {
     if (typeof step === 'number') continue;
-    for (const routed of step.type === 'batch' ? step.segments.flat() : [step]) {
-      const statement = unsharded(routed);
-      const { relation, verb, key } = statement;
-      const isSimple = step.type !== 'batch' && whyUncacheable(statement, inBlock) === null;
-      inBlock = verb === 'begin' || (inBlock && !endsBlock(verb));
-      if (relation === null || !tables.has(relation)) continue;
-      if (isSimple && (readsTables(statement) || (verb === 'update' && pattern !== 'cache-aside')))
-        uses.push([tables.rowId(relation, key), tables.entryBytes(relation)]);
-      else if (invalidate !== 'none' && changesExistingRows(statement))
-        for (const each of changedKeys(statement) ?? [])
-          uses.push([tables.rowId(relation, each), null]);
-    }
+    for (const routed of step.type === 'batch' ? step.segments.flat() : [step])
+      yield [unsharded(routed), step.type === 'batch'];
   }
-  return uses;
 }

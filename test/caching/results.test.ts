@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { simulate } from '../../src/run/simulate.ts';
-import { load, READ, run } from './support.ts';
+import { load, READ, run, WRITE } from './support.ts';
 
 const AT_ONCE = { duration: '1s', warmup: '0s' };
 const readers = (transaction, rate = 2000) => ({
@@ -35,6 +35,60 @@ COMMIT;`;
     const loaded = load({ cache: { transactions } });
     const problems = loaded.ok ? simulate(loaded.runs[0]).refused : loaded.problems;
     expect(JSON.stringify(problems)).toContain(why);
+  });
+});
+
+describe('writes and a cached result', () => {
+  // Each of 20 keys is read 20 times and written 5 times a second.
+  const clients = { ...readers('read', 400), writers: { count: 4, rate: '100/s', run: 'write' } };
+  const play = (cache, transactions = {}) =>
+    run({
+      cache: { transactions: 'read', ...cache },
+      keys: 20,
+      clients,
+      transactions,
+      more: { duration: '5s', warmup: '1s' },
+    });
+  const warnings = ({ result }) => result.warnings.filter((text) => text.includes('result')).join();
+
+  test.each([{}, { invalidate: 'notify' }, { pattern: 'write-through' }, { start: 'warm' }])(
+    'hits if the last use of its row was a read, with %o',
+    (cache) => {
+      const played = play(cache);
+      expect(Math.abs(played.of('cache.hit_ratio') - 0.8)).toBeLessThan(0.035);
+      expect(played.of('cache.stale_fraction')).toBeLessThan(0.03);
+      expect(warnings(played)).toBe('');
+    },
+  );
+
+  test('without invalidation is stale, and gets a warning', () => {
+    const played = play({ invalidate: 'none' });
+    expect(played.of('cache.stale_fraction')).toBeGreaterThan(0.95);
+    expect(warnings(played)).toContain('writers to pgbench_accounts do not invalidate');
+  });
+
+  test('is deleted by each flush of write-behind', () => {
+    const { of } = play({ pattern: 'write-behind', flush_interval: '1s' });
+    // Nearly every key is written in each of the 4 s.
+    expect(Math.abs(of('cache.misses') - 4 * 20)).toBeLessThan(22);
+  });
+
+  const RANGE = 'SELECT abalance FROM pgbench_accounts WHERE aid BETWEEN 1 AND 5;';
+  const ALL = 'SELECT tbalance FROM pgbench_tellers;';
+  const TELLER = 'UPDATE pgbench_tellers SET tbalance = 1 WHERE tid = 1;';
+  test.each([
+    [RANGE, `\\set aid random(1, 20)\n${WRITE}`, 400 / (400 + 100 / 4)],
+    [RANGE, TELLER, 1],
+    [ALL, TELLER, 400 / (400 + 100)],
+  ])('of %s hits, beside %s, a share of %d', (read, write, expected) => {
+    const { of } = play({}, { read, write });
+    expect(Math.abs(of('cache.hit_ratio') - expected)).toBeLessThan(0.05);
+  });
+
+  test('starts warm only if its row was not written since its last read', () => {
+    const cache = { transactions: 'read', start: 'warm' };
+    const { of } = run({ cache, keys: 2000, clients, more: { duration: '1ms', warmup: '0s' } });
+    expect(of('cache.keys') / 2000).toBeCloseTo(0.8, 1);
   });
 });
 

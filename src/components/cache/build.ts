@@ -4,6 +4,7 @@ import { CacheClient } from '../../caching/client.ts';
 import { Flusher } from '../../caching/flusher.ts';
 import type { CachedTables } from '../../caching/keys.ts';
 import { Listener } from '../../caching/listener.ts';
+import { familyOf, ResultTags } from '../../caching/result-tags.ts';
 import { startWarm } from '../../caching/warm-start.ts';
 import type { Program } from '../../faults/world.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -36,6 +37,8 @@ export function build(site: Site, scenario: Scenario): Built {
   for (const spec of scenario.caches.values()) {
     const cache = start(site, scenario, spec, daemons);
     caches.set(spec.name, cache);
+    if (invalidatesResults(scenario, spec))
+      cache.resultTags = new ResultTags(cachedTables(spec, tables));
     if (spec.startsWarm) startWarm(cache, cachedTables(spec, tables), pastLoad(scenario, spec));
     if (spec.settings.invalidate !== 'notify') continue;
     for (const { definition } of tables().filter((table) => holds(spec, table.definition))) {
@@ -62,6 +65,13 @@ export function build(site: Site, scenario: Scenario): Built {
     observed: { deferredWrites: () => all.flatMap(({ deferred }) => deferred) },
     views: new Map([[INFO_REPLICATION, () => all.flatMap(replicationInfo)]]),
   };
+}
+
+/** Whether the cache, or another member of its mesh, holds results of transactions. */
+function invalidatesResults({ caches }: Scenario, spec: CacheSpec): boolean {
+  const isInMesh = ({ settings }: CacheSpec) => settings.invalidate === 'mesh';
+  const reached = isInMesh(spec) ? [...caches.values()].filter(isInMesh) : [spec];
+  return reached.some(({ settings }) => settings.results.length > 0);
 }
 
 /** Starts a cache and adds its processes to `daemons`. */
@@ -112,7 +122,14 @@ export function workerHost({ zone }: CacheSpec): string {
 }
 
 function cachedTables(spec: CacheSpec, tables: () => readonly Table[]): CachedTables {
+  const families = new Map<number, string>();
   return {
+    familyOf(relation) {
+      const isIt = ({ definition }: Table) => definition.relation === relation;
+      if (!families.has(relation))
+        families.set(relation, familyOf(tables().find(isIt)!.definition));
+      return families.get(relation)!;
+    },
     has: ({ index }) => holds(spec, tables()[index]!.definition),
     rowId: ({ index }, key) => rowId(tables()[index]!.definition.relation, key),
     entryBytes: ({ index }) =>

@@ -16,6 +16,7 @@ import { buildScripts, readScripts, tablesOf } from '../../scenario/scripts.ts';
 import type { Script } from '../../workload/script.ts';
 import { workersOf } from './build.ts';
 import { writablePrimaries } from './primaries.ts';
+import { resultNotes } from './result-lint.ts';
 import type { CacheSpec } from './section.ts';
 import { cacheOf, holds } from './users.ts';
 
@@ -64,22 +65,27 @@ export function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
   const scripts = isPlanned(scenario) ? buildScripts(scenario) : new Map<string, Script>();
   const parsed = readScripts(scenario);
   const groups = [...scenario.workload.clients.values()];
+  const runnable = (name: string) =>
+    parsed.get(name)?.ok === false ? undefined : scripts.get(name);
+  const statementsOf = (name: string) => {
+    const script = runnable(name);
+    return script ? Array.from(trialStatements(script), ({ statement }) => statement) : [];
+  };
   return [...scenario.caches.values()].flatMap((spec) => {
     const path = ['cache', spec.name];
     const users = groups.filter((group) => cacheOf(scenario, group) === spec);
     const used = new Set(users.flatMap(({ run }) => run.map(({ transaction }) => transaction)));
     const { results } = spec.settings;
     const notes = [...used].flatMap((name) => {
-      if (results.includes(name)) return [];
-      const script = scripts.get(name);
-      if (script === undefined || parsed.get(name)?.ok === false) return [];
-      return [...omissions(scenario, spec, script)].map((why) => `transaction ${name}: ${why}`);
+      const script = runnable(name);
+      if (script === undefined) return [];
+      const found = results.includes(name)
+        ? resultNotes(scenario, spec, name, tablesIn(scenario), statementsOf)
+        : omissions(scenario, spec, script);
+      return [...found].map((why) => `transaction ${name}: ${why}`);
     });
     const warn = (applies: unknown, code: WarningFinding['code'], why: string) =>
       applies ? [{ code, path, why, atKey: true }] : [];
-    const isWritten = groups.some(({ run }) =>
-      run.some(({ transaction }) => scripts.get(transaction)?.writes),
-    );
     const rereads = users.some(({ reread }) => reread > 0);
     const isIdle =
       file.cache?.[spec.name]?.flush_interval && spec.settings.pattern !== 'write-behind';
@@ -108,12 +114,6 @@ export function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
           (scenario.citus?.coordinator ?? 'shards.router'),
       ),
       ...notes.flatMap((why) => warn(true, 'model-limit', why)),
-      ...warn(
-        results.length > 0 && isWritten && spec.settings.invalidate !== 'none',
-        'model-limit',
-        'writes do not invalidate the results of `transactions`, which last until their `ttl`, ' +
-          'and cache.stale_reads does not count them',
-      ),
       ...warn(!users.length, 'ignored-key', 'no client group uses it; list one under `clients`'),
       ...warn(
         rereads,

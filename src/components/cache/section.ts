@@ -35,16 +35,19 @@ const schema = named(
     memory: optional(size, 'the memory for entries (maxmemory); default that of its host'),
     invalidate: optional(
       word(...INVALIDATIONS),
-      'what deletes the entry of a changed row: nothing, the writer after its commit (on-write), ' +
-        'a trigger and a listener (notify), or the writer in every cache with `mesh`; default ' +
-        'on-write',
+      'what deletes the entry of a changed row, and the results that have read it: nothing, the ' +
+        'writer after its commit (on-write), a trigger and a listener (notify), or the writer in ' +
+        'every cache with `mesh`; default on-write',
     ),
     policy: optional(word(...POLICIES), 'maxmemory-policy; default noeviction, as in Redis'),
     clients: optional(
       oneOrMore(name),
       'the client groups that use it; by default a group uses the nearest cache that lists none',
     ),
-    tables: optional(oneOrMore(text), 'the tables whose rows are cached; default all'),
+    tables: optional(
+      oneOrMore(text),
+      'the tables whose rows are cached, and whose changes invalidate results; default all',
+    ),
     transactions: optional(
       oneOrMore(name),
       'read-only transactions whose whole result is cached, with one entry for each set of ' +

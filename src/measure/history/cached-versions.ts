@@ -108,6 +108,10 @@ export class CachedVersions {
 
   /** Returns when the oldest write that the value lacks ended, if before `since`; else null. */
   outdatedAt(value: Value, since: Nanoseconds): Nanoseconds | null {
+    if (value.sources.length > 0) {
+      const times = value.sources.flatMap((source) => this.outdatedAt(source, since) ?? []);
+      return times.length > 0 ? Math.min(...times) : null;
+    }
     const writes = this.writes.get(value.row);
     if (writes === undefined || (writes.at(-1)?.version ?? 0) <= value.version) return null;
     let [from, to] = [0, writes.length];
