@@ -39,9 +39,13 @@ export function servedIn({ series }: RunResult, from: number, to: number): Serve
 }
 
 /** Whether goodput is low or attempts are high in the interval. */
-export function isDegraded(run: RunResult, { from, to, expected }: LoadInterval): boolean {
+export function isDegraded(
+  run: RunResult,
+  { from, to, expected }: LoadInterval,
+  deviations = DEVIATIONS,
+): boolean {
   const { goodput, retries } = servedIn(run, from, to);
-  const noise = DEVIATIONS * Math.sqrt(expected / (to - from));
+  const noise = deviations * Math.sqrt(expected / (to - from));
   const isLow = goodput < Math.min(LOW_GOODPUT * expected, expected - noise);
   return isLow || retries > Math.max(MANY_RETRIES * expected, noise);
 }
@@ -53,16 +57,27 @@ export function timeToRecover(run: RunResult, intervals: readonly LoadInterval[]
   return intervals[last + 1]!.from - intervals[0]!.from;
 }
 
+/** An overload that recurs, with the load served in between. */
+export interface Waves {
+  /** The overlapping windows in which the waves were looked for. */
+  readonly windows: readonly LoadInterval[];
+  readonly spans: readonly LoadInterval[];
+  /** The mean time from one wave to the next. */
+  readonly period: number;
+}
+
 /** A metastable failure: the load was served before a disturbance, but is not after its end. */
 export interface SustainedOverload {
-  /** What ended last. */
-  readonly cause: 'fault' | 'surge';
+  /** What ended last; `expiry` for waves of cache misses in a run without a disturbance. */
+  readonly cause: 'fault' | 'surge' | 'expiry';
+  /** Present if the overload is not continuous. */
+  readonly waves?: Waves;
   /** Consecutive intervals from the end of the cause to the end of the run. */
   readonly after: readonly LoadInterval[];
   readonly before: ServedLoad;
   /** The last third of the time after the cause. */
   readonly tail: LoadInterval;
-  /** The most utilized resource in the tail. */
+  /** The most utilized resource in the tail, or in the waves. */
   readonly busiest: { readonly server: string; readonly resource: string; readonly share: number };
   /** The changes that may end it; each is a list of `path=value`. */
   readonly remedies: readonly { readonly name: string; readonly set: readonly string[] }[];

@@ -113,7 +113,11 @@ function planned(run: Run): PlannedRun {
     },
     async overload(result) {
       const { sustainedOverload } = await import('../run/causes/overload.ts');
-      return sustainedOverload(run.scenario, result);
+      const { simulateAlone } = await import('../run/simulate.ts');
+      return sustainedOverload(run.scenario, result, (scenario) => {
+        const control = simulateAlone({ ...run, scenario }, { seed: result.seed });
+        return 'refused' in control ? null : control;
+      });
     },
     async waysBack(groups) {
       const { wayBack } = await import('../run/causes/clients.ts');

@@ -35,8 +35,9 @@ const REMEDIES: Readonly<Record<string, GroupRemedy>> = {
 
 /** Returns each remedy that applies to some group, and then all of them together. */
 export function overloadRemedies(
-  { workload, servers, hosts }: Scenario,
+  { workload, servers, hosts, caches }: Scenario,
   busiest: string,
+  comesInWaves: boolean,
 ): SustainedOverload['remedies'] {
   const { cores } = hosts.get(servers.get(busiest)!.host)!.machine;
   const groups = [...workload.clients.values()];
@@ -47,6 +48,11 @@ export function overloadRemedies(
       return { name, set: groups.flatMap(setOn) };
     })
     .filter(({ set }) => set.length > 0);
+  const stampeded = [...caches.values()].filter(({ settings }) => !settings.singleFlight);
+  if (comesInWaves && stampeded.length > 0) {
+    const set = stampeded.map(({ name }) => `cache.${name}.single_flight=true`);
+    single.push({ name: 'loading each missing key once', set });
+  }
   const all = { name: 'all of these', set: [...new Set(single.flatMap(({ set }) => set))] };
   return single.length > 1 ? [...single, all] : single;
 }

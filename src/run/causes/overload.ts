@@ -7,12 +7,20 @@ import {
   meanWithin,
   type SustainedOverload,
   servedIn,
+  type Waves,
 } from '../../measure/overload.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { loadAt, meanLoad, turningPoints } from '../../scenario/offered-load.ts';
 import { faultVictims } from '../build/faults.ts';
 import { overloadRemedies } from './overload-remedies.ts';
+import {
+  hasExpiry,
+  type Rerun,
+  recurringWaves,
+  unscheduledWaves,
+  wasCalmFor,
+} from './overload-waves.ts';
 
 /** A load above this multiple of that after the warm-up is a surge. */
 const SURGE = 1.1;
@@ -30,35 +38,91 @@ interface Disturbance {
   readonly to: number;
 }
 
-/** Returns the run's metastable failure, or null if it has none. */
-export function sustainedOverload(scenario: Scenario, run: RunResult): SustainedOverload | null {
+/** The time after a disturbance, and the load that the run should serve in it. */
+interface Aftermath extends Pick<SustainedOverload, 'cause' | 'after' | 'before' | 'tail'> {
+  /** The time before the first disturbance. */
+  readonly calm: LoadInterval;
+  readonly hasSurge: boolean;
+  interval(from: number, to: number): LoadInterval;
+}
+
+/** Returns the run's metastable failure, or null. Waves are found only with `rerun`. */
+export function sustainedOverload(
+  scenario: Scenario,
+  run: RunResult,
+  rerun: Rerun = () => null,
+): SustainedOverload | null {
+  const aftermath = aftermathOf(scenario, run);
+  if (aftermath === null) return null;
+  const { cause, after, before, tail } = aftermath;
+  const isLasting = cause !== 'expiry' && isDegraded(run, tail) && isDegraded(run, after.at(-1)!);
+  const lasting = isLasting ? overloadedIn(scenario, run, tail) : null;
+  const waves = lasting ? null : wavesAfter(scenario, run, aftermath, rerun);
+  const busiest = lasting ?? (waves && overloadedInWaves(scenario, run, waves));
+  if (busiest === null) return null;
+  const remedies = overloadRemedies(scenario, busiest.server, waves !== null);
+  return { cause, after, before, tail, busiest, remedies, ...(waves && { waves }) };
+}
+
+/** Returns null if nothing disturbs the run, it was degraded before, or too little is left. */
+function aftermathOf(scenario: Scenario, run: RunResult): Aftermath | null {
   const disturbances = [...faultSpan(scenario, run), ...surgeSpan(scenario)];
-  const [last] = disturbances.sort((a, b) => b.to - a.to);
-  const end = toSeconds(scenario.duration);
-  if (last === undefined || end - last.to < LEAST_AFTER * end) return null;
-  const began = Math.min(...disturbances.map(({ from }) => from));
-  const warmup = toSeconds(scenario.warmup);
-  const calm = warmup < began ? warmup : 0;
+  const [end, warmup] = [toSeconds(scenario.duration), toSeconds(scenario.warmup)];
+  if (disturbances.length === 0 && !hasExpiry(scenario)) return null;
+  const [last = { cause: 'expiry' as const, to: warmup }] = disturbances.sort(
+    (a, b) => b.to - a.to,
+  );
+  if (end - last.to < LEAST_AFTER * end) return null;
+  const began = Math.min(end, ...disturbances.map(({ from }) => from));
+  const calmFrom = warmup < began ? warmup : 0;
   const offered = (from: number, to: number) =>
     meanLoad(scenario, Math.round(from * SECOND), Math.round(to * SECOND));
-  const [before, usual] = [servedIn(run, calm, began), offered(calm, began)];
+  const [before, usual] = [servedIn(run, calmFrom, began), offered(calmFrom, began)];
   const perSession = usual.sessions && Math.max(0, before.goodput - usual.rate) / usual.sessions;
   const interval = (from: number, to: number): LoadInterval => {
     const { rate, sessions } = offered(from, to);
     return { from, to, expected: rate + sessions * perSession };
   };
-  if (before.goodput === 0 || isDegraded(run, interval(calm, began))) return null;
+  const calm = interval(calmFrom, began);
+  if (before.goodput === 0 || (last.cause !== 'expiry' && isDegraded(run, calm))) return null;
   const at = (i: number) => last.to + ((end - last.to) * i) / INTERVALS;
   const after = Array.from({ length: INTERVALS }, (_, i) => interval(at(i), at(i + 1)));
   const tail = interval(at((2 * INTERVALS) / 3), end);
-  if (!isDegraded(run, tail) || !isDegraded(run, after.at(-1)!)) return null;
-  const busiest = busiestIn(scenario, run, tail);
+  const hasSurge = disturbances.some(({ cause }) => cause === 'surge');
+  return { cause: last.cause, after, before, tail, calm, hasSurge, interval };
+}
+
+/** Returns the busiest resource of a degraded interval; null if the clients do not overload it. */
+function overloadedIn(scenario: Scenario, run: RunResult, interval: LoadInterval) {
+  const busiest = busiestIn(scenario, run, interval);
   // Clients of an idle server that get nothing done are cut off from it, not overloading it.
-  const { goodput, retries } = servedIn(run, tail.from, tail.to);
-  const isRetryStorm = goodput > 0 && retries > tail.expected && !hasOpenOutage(run);
-  if (busiest.share < SATURATED && !isRetryStorm) return null;
-  const remedies = overloadRemedies(scenario, busiest.server);
-  return { cause: last.cause, after, before, tail, busiest, remedies };
+  const { goodput, retries } = servedIn(run, interval.from, interval.to);
+  const isRetryStorm = goodput > 0 && retries > interval.expected && !hasOpenOutage(run);
+  return busiest.share >= SATURATED || isRetryStorm ? busiest : null;
+}
+
+/** Returns the busiest resource in the windows of the waves that follow the first one. */
+function overloadedInWaves(scenario: Scenario, run: RunResult, { windows, spans }: Waves) {
+  const later = spans.slice(1);
+  const within = windows.filter(({ from, to }) =>
+    later.some((each) => each.from <= from && to <= each.to),
+  );
+  const found = within.flatMap((window) => overloadedIn(scenario, run, window) ?? []);
+  return found.sort((a, b) => b.share - a.share)[0] ?? null;
+}
+
+function wavesAfter(
+  scenario: Scenario,
+  run: RunResult,
+  { after, calm, hasSurge, interval }: Aftermath,
+  rerun: Rerun,
+): Waves | null {
+  const candidates = recurringWaves(scenario, run, after[0]!.from, interval).filter(
+    (waves) => overloadedInWaves(scenario, run, waves) !== null,
+  );
+  // A control run keeps the surge, so the time before the surge stands in for it.
+  const afterSurge = hasSurge ? candidates.find((each) => wasCalmFor(run, each, calm)) : undefined;
+  return afterSurge ?? unscheduledWaves(scenario, run, candidates, rerun);
 }
 
 function hasOpenOutage({ outages }: RunResult): boolean {
