@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadScenario } from '../../src/index.ts';
 import { readScript } from '../../src/sql/compile/reader.ts';
+import { loadParser, parseSql } from '../../src/sql/parse/parser.ts';
 
 function reasons(transactions, more = {}) {
   const clients = { app: { at: '1s', run: Object.keys(transactions)[0] } };
@@ -38,6 +39,8 @@ test.each([
   ['FOR VALUES FROM 1 TO 2', false],
   ['FOR VALUES IN ()', false],
   ['DEFAULT x', false],
-])('ATTACH PARTITION %s is valid: %s', (bound, isValid) => {
-  expect(readScript(`ALTER TABLE t ATTACH PARTITION p ${bound};`, 1).parsed.ok).toBe(isValid);
+])('ATTACH PARTITION %s is valid: %s', async (bound, isValid) => {
+  await loadParser();
+  const { parsed, ddl } = readScript(`ALTER TABLE t ATTACH PARTITION p ${bound};`, 1);
+  expect(parsed.ok && ddl.every(({ sql }) => parseSql(sql).ok)).toBe(isValid);
 });

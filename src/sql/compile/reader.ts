@@ -4,9 +4,9 @@
  * simulator.
  */
 
-import { DDL_WORDS, readDdl } from '../script/ddl/read.ts';
+import { DDL_WORDS, isDdl, readDdl, treeOf, trySimpleTree } from '../script/ddl/read.ts';
 import { type Schema, ScriptSchema, UNREAD_SCHEMA } from '../script/ddl/schema.ts';
-import type { DdlText, TreeSource } from '../script/ddl/trees.ts';
+import { type DdlText, type TreeSource, withoutRowCount } from '../script/ddl/trees.ts';
 import type { Lexed, Tokens } from '../script/lexer.ts';
 import { type Parsed, parseScript, type StatementReader } from '../script/parse.ts';
 import type { Names } from '../script/pgbench/expression.ts';
@@ -74,6 +74,15 @@ export function readScript(
   return { parsed, statements, count, commands, ddl };
 }
 
+/** Returns the commands of a script that change partitions, with the bounds in Postgres's trees. */
+export function partitionCommandsOf(
+  text: string,
+  predefined: Predefined,
+  trees: TreeSource,
+): readonly CommandText[] {
+  return readScript(text, predefined, placeholder, { ...PLACEHOLDERS, trees }).commands;
+}
+
 class PlannedReader implements StatementReader {
   readonly statements = new Map<Template, PlannedStatement>();
   readonly tables: Schema;
@@ -91,6 +100,11 @@ class PlannedReader implements StatementReader {
     this.schema = new ScriptSchema(others.schema);
   }
 
+  readonly trees: TreeSource = (statement) => {
+    this.ddl.push(statement);
+    return this.others.trees(statement);
+  };
+
   lex(text: string, from: number): Lexed {
     return lexStatement(text, from);
   }
@@ -101,20 +115,17 @@ class PlannedReader implements StatementReader {
       transactionStatement(tokens) ??
       advisoryStatement(tokens, names);
     if (control !== null) return control;
-    const command = readCommand(tokens);
-    if (command !== null) {
-      this.commands.push(command);
-      return this.others.command(command);
+    if (isDdl(tokens)) return this.readDdl(tokens);
+    if (tokens.isWord('copy')) {
+      // Only STDIN is supported, which the built-in reader reports without a planner.
+      const trees = tokens.find(({ value }) => value === 'stdin') && this.trees;
+      const tree = treeOf(withoutRowCount(tokens.all), trees);
+      return tree === null ? insert() : this.others.copy(readCopy(tokens, names, tree));
     }
-    const ddl = readDdl(tokens, this.schema, (statement) => {
-      this.ddl.push(statement);
-      return this.others.trees(statement);
-    });
-    if (ddl !== null) return ddl;
-    const vacuum = readVacuum(tokens);
-    if (vacuum !== null) return this.others.command(vacuum);
-    const refresh = readPlannedRefresh(tokens, this.schema);
-    if (refresh !== null) {
+    if (tokens.isWord('refresh')) {
+      const tree = treeOf(tokens.all, this.trees) ?? trySimpleTree(tokens.all)?.tree;
+      if (tree === undefined) return alter();
+      const refresh = readPlannedRefresh(tokens, this.schema, tree);
       const { statement, around } = refresh;
       const own = around(statement && this.compile(statement, this.count++));
       if (statement !== null) this.statements.set(own, statement);
@@ -122,8 +133,6 @@ class PlannedReader implements StatementReader {
     }
     const job = readJob(tokens);
     if (job !== null) return this.others.job(job);
-    const copy = readCopy(tokens, names);
-    if (copy !== null) return this.others.copy(copy);
     const fetched = cursorStatement(tokens);
     if (fetched !== null) return { ...fetched, rows: COUNTED };
     const cursor = readDeclaration(tokens);
@@ -140,6 +149,15 @@ class PlannedReader implements StatementReader {
     const own = cursor === null ? { ...template } : declared(template, cursor);
     this.statements.set(own, statement);
     return own;
+  }
+
+  private readDdl(tokens: Tokens): Template {
+    const tree = treeOf(tokens.all, this.trees);
+    // The plan request lists new partitions, so it cannot wait for Postgres's tree.
+    const command = readCommand(tokens, tree ?? trySimpleTree(tokens.all)?.tree);
+    if (command !== null) this.commands.push(command);
+    const utility = command ?? readVacuum(tokens, tree);
+    return utility === null ? readDdl(tokens, this.schema, tree) : this.others.command(utility);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import type { Moment } from '../../workload/calendar.ts';
 import type { Node } from '../parse/tree.ts';
-import type { DdlText } from '../script/ddl/trees.ts';
+import type { DdlText, TreeSource } from '../script/ddl/trees.ts';
 import type { Parsed } from '../script/parse.ts';
 import type { Predefined } from '../script/pgbench/variables.ts';
 import { Refusal } from '../script/problem.ts';
@@ -14,7 +14,7 @@ import { commandTemplate } from './partitions/commands.ts';
 import { jobTemplate } from './partitions/jobs.ts';
 import type { PartitionManagers } from './partitions/managers.ts';
 import type { PlanCacheSettings } from './plan-cache.ts';
-import { type ReadScript, readScript, type UtilityText } from './reader.ts';
+import { partitionCommandsOf, type ReadScript, readScript, type UtilityText } from './reader.ts';
 import { Replanner } from './replans/templates.ts';
 import type { PlanAnswer } from './request.ts';
 import { plannedSource } from './results.ts';
@@ -54,7 +54,8 @@ export function compileScripts(
   layout: DataLayout | null = null,
   fits: ReadonlyMap<string, ParameterFit> = new Map(),
 ): ReadonlyMap<string, Parsed> {
-  const commands = scripts.flatMap(({ text }) => readScript(text, predefined).commands);
+  const trees: TreeSource = (statement) => storedTree(answer, statement);
+  const commands = scripts.flatMap(({ text }) => partitionCommandsOf(text, predefined, trees));
   const worldOf = (catalog: Catalog) =>
     new PlannedWorld({ ...answer, catalog }, version, now, commands, managers, layout);
   const world = worldOf(answer.catalog);
@@ -87,7 +88,7 @@ export function compileScripts(
       },
       {
         schema,
-        trees: (statement) => storedTree(answer, statement),
+        trees,
         command: (command) => utilityTemplate(command, world),
         job: (job) => jobTemplate(job, world),
         copy: (copy) => routines.attachToCopy(copyTemplate(copy, world), copy),

@@ -110,9 +110,21 @@ export function isIdentifier({ kind, text, value }: Token): boolean {
   return kind === 'name' && (text.startsWith('"') || !RESERVED.has(value));
 }
 
+/** The word that a token spells; empty for a quoted name, which is never a keyword. */
+export function keywordOf({ kind, text, value }: Token): string {
+  return kind === 'name' && text[0] !== '"' ? value : '';
+}
+
+/** Whether a token is a string in plain quotes, with or without a variable in it. */
+export function isString({ text }: Token): boolean {
+  return text[0] === "'";
+}
+
 /** A cursor over the tokens of a command. */
 export class Tokens {
   readonly warnings: ScriptProblem[] = [];
+  /** False once a part has been refused, or accepted although Postgres might reject it. */
+  isChecked = true;
   private at = 0;
   private readonly tokens: readonly Token[];
 
@@ -154,19 +166,29 @@ export class Tokens {
     return rest;
   }
 
-  /** Takes a name, a literal, a variable, or the `$1` that pg_stat_statements shows for them. */
-  takeOperand(what: string): Token {
+  /**
+   * Takes a name, a literal, a variable, or the `$1` that pg_stat_statements shows for them.
+   * `isValid` tells whether Postgres is certain to accept a token here.
+   */
+  takeOperand(what: string, isValid: (token: Token) => boolean = isIdentifier): Token {
     if (this.isSymbol('$') && this.following.kind === 'integer') {
       const sign = this.take();
       const text = `$${this.take().text}`;
       return { ...sign, text, value: text };
     }
     if (this.isAtEnd || this.next.kind === 'symbol') this.refuse(`expected ${what}`);
+    this.isChecked &&= isValid(this.next);
+    return this.take();
+  }
+
+  /** Takes a name that is not a reserved word. */
+  expectIdentifier(what: string): Token {
+    if (!isIdentifier(this.next)) this.refuse(`expected ${what}`);
     return this.take();
   }
 
   isWord(...words: string[]): boolean {
-    return this.next.kind === 'name' && words.includes(this.next.value);
+    return words.includes(keywordOf(this.next));
   }
 
   isSymbol(...symbols: string[]): boolean {
@@ -177,7 +199,7 @@ export class Tokens {
   skipWords(...words: string[]): boolean {
     for (let i = 0; i < words.length; i++) {
       const token = this.tokens[Math.min(this.at + i, this.tokens.length - 1)]!;
-      if (token.kind !== 'name' || token.value !== words[i]) return false;
+      if (keywordOf(token) !== words[i]) return false;
     }
     this.at += words.length;
     return true;
@@ -213,6 +235,7 @@ export class Tokens {
 
   refuse(why: string, candidates: readonly string[] = []): never {
     const { kind, text, offset } = this.next;
+    this.isChecked = false;
     const shown = kind === 'end' && text === '' ? 'the end of the command' : text;
     throw new Refusal({ offset, text: shown }, why, candidates);
   }

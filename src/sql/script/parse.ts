@@ -9,8 +9,8 @@ import { changes } from '../../postgres/executor/statement-rows.ts';
 import { type BlockStates, followBlocks } from './blocks.ts';
 import { columnUses } from './column-uses.ts';
 import type { Schema } from './ddl/schema.ts';
-import type { TreeSource } from './ddl/trees.ts';
-import { commandEnd, type Lexed, lex, skipBlank, type Token, Tokens } from './lexer.ts';
+import { ddlText, type TreeSource } from './ddl/trees.ts';
+import { commandEnd, keywordOf, type Lexed, lex, skipBlank, type Token, Tokens } from './lexer.ts';
 import { type Expression, ExpressionParser, type Names } from './pgbench/expression.ts';
 import { pgbenchSource } from './pgbench/results.ts';
 import { type Predefined, scaleOf, Variables } from './pgbench/variables.ts';
@@ -21,8 +21,8 @@ import { ScriptSessionState } from './session-state.ts';
 import { readCalls } from './statements/calls.ts';
 import { pgbenchScriptSchema } from './statements/maintenance.ts';
 import { SqlPrepared } from './statements/prepare.ts';
-import { ROUND_TRIP, sessionStatement } from './statements/session.ts';
-import { chainedBegin } from './statements/transactions.ts';
+import { ROUND_TRIP, SESSION_WORDS, sessionStatement } from './statements/session.ts';
+import { chainedBegin, TRANSACTION_WORDS } from './statements/transactions.ts';
 import { readStatement } from './statements/unplanned.ts';
 
 export type Parsed =
@@ -33,6 +33,8 @@ export type Parsed =
 export interface StatementReader {
   /** The tables as they are before any script has changed them. */
   readonly tables: Schema;
+  /** Postgres's parser; undefined if there is no planner. */
+  readonly trees: TreeSource | undefined;
   lex(text: string, from: number): Lexed;
   read(tokens: Tokens, names: Names, text: string): ReadTemplate;
 }
@@ -42,6 +44,7 @@ export function pgbenchStatements(scale: number, trees?: TreeSource): StatementR
   const schema = pgbenchScriptSchema(scale);
   return {
     tables: schema.base,
+    trees,
     lex: (text, from) => lex(text, from, 'sql'),
     read: (tokens, names) => {
       const template = readStatement(tokens, names, schema, trees);
@@ -62,7 +65,7 @@ export function parseScript(
   return problems.length > 0 ? { ok: false, problems } : { ok: true, program };
 }
 
-/** Like `parseScript`, but refuses DDL whose syntax only Postgres's parser can check. */
+/** Like `parseScript`, but refuses statements whose syntax only Postgres's parser can check. */
 export function parseCheckedScript(text: string, predefined: Predefined): Parsed {
   const refuse: TreeSource = ({ sql, offset }) => {
     throw new Refusal({ offset, text: sql.split(/\s/)[0]! }, "needs Postgres's parser");
@@ -72,6 +75,11 @@ export function parseCheckedScript(text: string, predefined: Predefined): Parsed
 
 const MOST_PROBLEMS = 10;
 const QUERIES = ['select', 'insert', 'update', 'delete', 'declare'];
+/** The first words of the statements that are read from tokens, without a parse tree. */
+const SHORT_STATEMENTS = [
+  ...[...SESSION_WORDS, ...TRANSACTION_WORDS],
+  ...['prepare', 'execute', 'declare', 'fetch', 'close'],
+];
 
 /** An \if whose \endif has not been seen yet. */
 interface OpenIf {
@@ -133,6 +141,8 @@ class ScriptParser {
   private hasConditionalPipeline = false;
   /** Variables that hold a column's value. */
   private readonly fromResults = new Set<string>();
+  /** Whether the error of a refused statement waits for Postgres's parser. */
+  private hasPendingError = false;
   private notifies = false;
   private unlessExtended: ScriptProblem | null = null;
   private unlessSimple: ScriptProblem | null = null;
@@ -158,10 +168,10 @@ class ScriptParser {
     const unclosed = this.open.at(-1);
     if (unclosed !== undefined) this.note(new Refusal(unclosed.token, 'has no \\endif'));
     const statements = commands.filter((command) => command.kind === 'statement');
-    if (statements.length === 0 && this.problems.length === 0) {
+    if (statements.length === 0 && this.problems.length === 0 && !this.hasPendingError) {
       this.note(new Refusal({ offset: 0, text: 'the script' }, 'has no statement'));
     }
-    if (this.problems.length === 0) this.checkBlocks();
+    if (this.problems.length === 0 && !this.hasPendingError) this.checkBlocks();
     return {
       commands,
       variables: variables.values,
@@ -188,7 +198,7 @@ class ScriptParser {
       end = lexed.end;
       const tokens = new Tokens(isMeta ? lexed.tokens : this.unquoted(lexed.tokens));
       if (isMeta) this.meta(tokens, at);
-      else this.statement(tokens, end);
+      else this.checkedStatement(tokens, end);
       this.warnings.push(...tokens.warnings);
     } catch (thrown) {
       if (!(thrown instanceof Refusal)) throw thrown;
@@ -210,6 +220,26 @@ class ScriptParser {
     });
   }
 
+  /**
+   * Reads a statement, and sends a short one that was not read in full to Postgres's parser. If the
+   * statement is refused, that error waits until Postgres has found no syntax error.
+   */
+  private checkedStatement(tokens: Tokens, end: number): void {
+    const place = tokens.next;
+    const isShort = SHORT_STATEMENTS.includes(keywordOf(place));
+    const isPending = () =>
+      isShort && !tokens.isChecked && this.statements.trees?.(ddlText(tokens.all)) === null;
+    try {
+      this.statement(tokens, end);
+    } catch (thrown) {
+      if (!(thrown instanceof Refusal) || !isPending()) throw thrown;
+      this.hasPendingError = true;
+      this.stated = [];
+      return;
+    }
+    isPending();
+  }
+
   /** Reads a statement that ends at `end`. */
   private statement(written: Tokens, end: number): void {
     const { variables } = this;
@@ -225,7 +255,7 @@ class ScriptParser {
     const calls = this.sqlPrepared.prepare(tokens) ? null : readCalls(tokens, variables);
     const template: ReadTemplate = tokens.isAtEnd
       ? ROUND_TRIP
-      : (this.sessionState.temporaryTableStatement(tokens) ??
+      : (this.sessionState.temporaryTableStatement(tokens, this.statements.trees) ??
         calls?.template ??
         sessionStatement(tokens, variables) ??
         this.statements.read(tokens, variables, text));
@@ -253,7 +283,7 @@ class ScriptParser {
 
   /** AND CHAIN: the end of the transaction and the next BEGIN, in one round trip. */
   private addChained(place: Token, end: StatementCommand): void {
-    if (followBlocks(this.commands).openedBy === null) {
+    if (followBlocks(this.commands).openedBy === null && !this.hasPendingError) {
       throw new Refusal(place, 'AND CHAIN can only be used in a transaction block; add BEGIN');
     }
     const earlier = this.commands.flatMap((each) => ('template' in each ? each.template : []));
@@ -293,7 +323,7 @@ class ScriptParser {
     const prefix = tokens.isAtEnd ? '' : tokens.expectName('a prefix').text;
     if (this.pipeline !== null) throw new Refusal(name, 'is not allowed in a pipeline');
     if (stated.length === 0) {
-      if (this.problems.length > 0) return;
+      if (this.problems.length > 0 || this.hasPendingError) return;
       throw new Refusal(name, 'must follow an SQL statement');
     }
     const used = [...this.text.slice(name.offset).matchAll(/(?<!:):(\w+)/g)].map(

@@ -13,12 +13,17 @@ import {
   type StatementOrigin,
   TEMPORARY_TABLE,
 } from '../../postgres/protocol/session-state.ts';
-import type { Token, Tokens } from './lexer.ts';
+import { nodeAs } from '../parse/tree.ts';
+import { treeOf, trySimpleTree } from './ddl/read.ts';
+import { skipTemporaryTable } from './ddl/simple/objects.ts';
+import { DdlTokens } from './ddl/simple/parts.ts';
+import { isPlainQuery } from './ddl/simple/queries.ts';
+import { type TreeSource, withoutRowCount } from './ddl/trees.ts';
+import { keywordOf, type Token, type Tokens } from './lexer.ts';
 import { nameAbove } from './statement-names.ts';
 import { ROUND_TRIP } from './statements/session.ts';
 import type { Template } from './template.ts';
 
-const CREATE_TEMPORARY = /^create (?:global |local )?temp(?:orary)? table (?:if not exists )?(\S+)/;
 const BEFORE_TABLE = [
   'from',
   'join',
@@ -56,18 +61,29 @@ function wordsOf(tokens: readonly Token[]): string {
   return tokens.slice(0, -1).map(word).join(' ');
 }
 
+function createsTemporary(all: readonly Token[]): boolean {
+  return keywordOf(all[0]!) === 'create' && skipTemporaryTable(new DdlTokens(all.slice(1, 5)));
+}
+
 export class ScriptSessionState {
   /** The script's temporary tables so far, and whether each outlives its transaction. */
   private readonly temporaryTables = new Map<string, boolean>();
   private readonly heldCursors = new Set<string>();
 
-  /** Reads a statement that creates or names a temporary table; null if it is another one. */
-  temporaryTableStatement(tokens: Tokens): Template | null {
-    const words = wordsOf(tokens.all);
-    const created = CREATE_TEMPORARY.exec(words)?.[1];
-    if (created !== undefined) this.temporaryTables.set(created, !/ on commit drop\b/.test(words));
+  /**
+   * Reads a statement that creates or names a temporary table; null if it is another one. Without
+   * `trees`, its syntax is not checked.
+   */
+  temporaryTableStatement(tokens: Tokens, trees: TreeSource | undefined): Template | null {
+    const simple = createsTemporary(tokens.all) ? trySimpleTree(tokens.all) : null;
+    const created = nodeAs(simple?.tree, 'CreateStmt');
+    if (created !== undefined) {
+      this.temporaryTables.set(created.relation!.relname!, created.oncommit !== 'ONCOMMIT_DROP');
+    }
     const table = this.temporaryTableIn(tokens.all);
     if (created === undefined && table === undefined) return null;
+    if (trees !== undefined && !isPlainQuery(tokens.all))
+      treeOf(withoutRowCount(tokens.all), trees);
     const why = 'is a temporary table: the whole statement only costs a round trip';
     tokens.warn(table ?? tokens.next, why);
     tokens.takeRest();
@@ -105,7 +121,7 @@ export class ScriptSessionState {
   private ofTable(tokens: readonly Token[], words: string): Partial<SessionState> {
     const table = this.temporaryTableIn(tokens);
     if (table === undefined || !this.temporaryTables.get(table.value)) return {};
-    if (CREATE_TEMPORARY.test(words)) return { creates: TEMPORARY_TABLE };
+    if (createsTemporary(tokens)) return { creates: TEMPORARY_TABLE };
     if (words.startsWith('drop table if exists ')) return { ends: TEMPORARY_TABLE };
     return { needs: TEMPORARY_TABLE, ends: words.startsWith('drop table ') ? TEMPORARY_TABLE : 0 };
   }

@@ -35,6 +35,12 @@ test.each([
   ['CREATE TABLE audit (id int,, at date);', ', at'],
   ['GRANT SELECT ON pgbench_tellers /* for */ FOR reporting;', 'FOR'],
   ['ALTER TABLE pgbench_tellers ADD CHECK (bid > :scale AND);', ');'],
+  ['COMMIT AND CHAINED;', 'CHAINED'],
+  ['LISTEN select;', 'select'],
+  ['VACUUM (FREEZE,) pgbench_tellers;', ')'],
+  ['COPY pgbench_tellers (tid bid) FROM STDIN ROWS 5;', 'bid'],
+  ['CREATE TEMP TABLE basket (id int,);', ');'],
+  ['ALTER TABLE t ATTACH PARTITION p FOR VALUES IN (1 2);', '2'],
   ['CREATE VIEW v AS SELEKT 1;', 'SELEKT'],
 ])('a syntax error is reported at its token: %s', async (sql, token) => {
   const loaded = await load('SELECT 1;', sql);

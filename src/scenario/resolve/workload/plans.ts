@@ -214,9 +214,9 @@ function requestOf(
     schema,
     partitions: [
       ...parts,
-      ...created.map(({ table, parent, bound }) => ({
+      ...created.map(({ table, parent, clauses }) => ({
         table: parent!.value,
-        sql: `CREATE TABLE ${table.value} PARTITION OF ${parent!.value} ${bound}`,
+        sql: `CREATE TABLE ${table.value} PARTITION OF ${parent!.value} ${clauses}`,
       })),
     ],
     ...(migrations.length > 0 && { migrations }),

@@ -8,14 +8,22 @@ import type {
   PartitionCommand,
   PartitionCommandKind,
 } from '../../../postgres/partitioning/command.ts';
-import { DdlTokens } from '../../script/ddl/simple/parts.ts';
-import type { Token, Tokens } from '../../script/lexer.ts';
+import {
+  findNodes,
+  type Node,
+  namesOf,
+  nodeAs,
+  type PartitionBoundSpec,
+  type RangeVar,
+} from '../../parse/tree.ts';
+import { nameIn, pathOf } from '../../script/ddl/trees.ts';
+import { keywordOf, type Token, type Tokens } from '../../script/lexer.ts';
 import { Refusal } from '../../script/problem.ts';
-import { readTable } from '../../script/statements/table-commands.ts';
 import { PLAIN, type Template } from '../../script/template.ts';
 import { type CatalogTable, tableName } from '../tables/catalog.ts';
 import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
 import { keyLocks, referringTo } from '../tables/references.ts';
+import { quoted } from '../tables/statistics.ts';
 import { takesKey } from './bounds.ts';
 import { parentOf, partitionsOf } from './hierarchy.ts';
 
@@ -27,72 +35,83 @@ export interface CommandText {
   readonly table: Token;
   /** For CREATE and ATTACH: `FOR VALUES ...` or `DEFAULT`, as the catalog would print it. */
   readonly bound: string | null;
+  /** For CREATE: the text after the parent's name, with which Postgres creates the partition. */
+  readonly clauses?: string;
   readonly ifExists?: boolean;
   readonly cascades?: boolean;
 }
 
 const CONCURRENTLY_SINCE = 14;
 
-/** Whether the statement is CREATE TABLE ... PARTITION OF, or ATTACH or DETACH PARTITION. */
-function changesPartitions({ all }: Tokens): boolean {
-  const words = all.map(({ kind, value }) => (kind === 'name' ? value : '?')).join(' ');
-  const name = '(if (not )?exists )?(only )?\\S+( \\? \\S+)?';
-  const forms = `create table ${name} partition of|alter table ${name} (attach|detach) partition`;
-  return new RegExp(`^(${forms}) `).test(words);
-}
-
-/** Parses a command, or returns null if none starts here. */
-export function readCommand(tokens: Tokens): CommandText | null {
-  const place = tokens.next;
-  if (!changesPartitions(tokens)) return null;
-  if (tokens.skipWords('create', 'table')) return readCreate(tokens, place);
-  tokens.skipWords('alter', 'table');
-  tokens.skipWords('if', 'exists');
-  tokens.skipWords('only');
-  const parent = readTable(tokens);
-  const isAttach = tokens.skipWords('attach', 'partition');
-  if (!isAttach) tokens.skipWords('detach', 'partition');
-  const table = readTable(tokens);
-  if (isAttach) checkBound(tokens);
-  if (isAttach) return { kind: 'attach', place, parent, table, bound: readBound(tokens) };
-  const isConcurrent = tokens.skipWords('concurrently');
-  tokens.expectEnd('is not supported after DETACH PARTITION; only CONCURRENTLY is');
-  const kind = isConcurrent ? 'detach concurrently' : 'detach';
-  return { kind, place, parent, table, bound: null };
-}
-
-function readCreate(tokens: Tokens, place: Token): CommandText {
-  const ifExists = tokens.skipWords('if', 'not', 'exists');
-  const table = readTable(tokens);
-  tokens.skipWords('partition', 'of');
-  const parent = readTable(tokens);
-  return { kind: 'create', place, parent, table, bound: readBound(tokens), ifExists };
-}
-
-/** Checks the clauses of ATTACH's bound, without taking a token. The values are not checked. */
-function checkBound({ all, next }: Tokens): void {
-  const tokens = new DdlTokens(all.slice(all.indexOf(next)));
-  const value = () => tokens.takeUntil().length > 0 || tokens.refuse('expected a value');
-  const values = () => tokens.parenthesized(() => tokens.list(value));
-  if (!tokens.skipWords('default')) {
-    if (!tokens.skipWords('for', 'values')) tokens.refuse('expected FOR VALUES or DEFAULT');
-    if (!tokens.isWord('from', 'in', 'with')) tokens.refuse('expected FROM, IN or WITH');
-    if (tokens.take().value === 'from') {
-      values();
-      tokens.expectWord('to');
-    }
-    values();
+/** Returns null unless the tree is that of CREATE TABLE ... PARTITION OF, ATTACH or DETACH. */
+export function readCommand(tokens: Tokens, tree: Node | undefined): CommandText | null {
+  const place = tokens.all[0]!;
+  const named = (relation: RangeVar | undefined) => nameIn(tokens, pathOf(relation!));
+  const created = nodeAs(tree, 'CreateStmt');
+  if (created?.partbound !== undefined) {
+    return {
+      kind: 'create',
+      place,
+      parent: named(findNodes(created.inhRelations, 'RangeVar')[0]),
+      table: named(created.relation),
+      bound: boundText(tokens, created.partbound),
+      clauses: clausesOf(tokens.all),
+      ifExists: created.if_not_exists ?? false,
+    };
   }
-  tokens.expectEnd('expected the end of the statement');
+  const altered = nodeAs(tree, 'AlterTableStmt');
+  const action = nodeAs(altered?.cmds?.[0], 'AlterTableCmd');
+  const partition = nodeAs(action?.def, 'PartitionCmd');
+  if (partition === undefined || altered!.objtype !== 'OBJECT_TABLE') return null;
+  if (action!.subtype === 'AT_DetachPartitionFinalize') {
+    const why = 'is not supported after DETACH PARTITION; only CONCURRENTLY is';
+    throw new Refusal(nameIn(tokens, 'finalize'), why);
+  }
+  const { name, bound, concurrent } = partition;
+  const tables = { place, parent: named(altered!.relation), table: named(name) };
+  if (bound !== undefined) return { kind: 'attach', ...tables, bound: boundText(tokens, bound) };
+  return { kind: concurrent ? 'detach concurrently' : 'detach', ...tables, bound: null };
 }
 
-function readBound(tokens: Tokens): string {
-  if (!tokens.isWord('for', 'default')) tokens.refuse('expected FOR VALUES or DEFAULT');
-  const words: string[] = [];
-  while (!tokens.isAtEnd) {
-    const { kind, text } = tokens.take();
-    words.push(kind === 'name' ? text.toUpperCase() : text);
+/** Writes a bound as the catalog prints it. */
+function boundText(tokens: Tokens, bound: PartitionBoundSpec): string {
+  if (bound.is_default) return 'DEFAULT';
+  const { strategy, modulus, remainder = 0 } = bound;
+  if (strategy === 'h') return `FOR VALUES WITH (modulus ${modulus}, remainder ${remainder})`;
+  // Postgres's tree has 1 in place of a variable.
+  const variable = tokens.find(({ kind }) => kind === 'variable');
+  const [list, from, to] = [bound.listdatums, bound.lowerdatums, bound.upperdatums].map(
+    (datums = []) => datums.map((each) => (variable ? UNKNOWN : datumText(each))),
+  ) as [string[], string[], string[]];
+  if ([...list, ...from, ...to].includes(UNKNOWN)) {
+    const why = 'are not all constants, so the model cannot tell which rows the partition takes';
+    tokens.warn(nameIn(tokens, 'values'), `${why}; write literal values`);
   }
+  if (strategy === 'l') return `FOR VALUES IN (${list.join(', ')})`;
+  return `FOR VALUES FROM (${from.join(', ')}) TO (${to.join(', ')})`;
+}
+
+/** Stands for a value of a bound that only Postgres could compute. */
+const UNKNOWN = '?';
+
+function datumText(datum: Node | undefined): string {
+  const cast = nodeAs(datum, 'TypeCast');
+  if (cast !== undefined) return datumText(cast.arg);
+  const word = namesOf(nodeAs(datum, 'ColumnRef')?.fields).join('.');
+  if (word === 'minvalue' || word === 'maxvalue') return word.toUpperCase();
+  const { isnull, ival, fval, sval, boolval } = nodeAs(datum, 'A_Const') ?? {};
+  if (isnull) return 'NULL';
+  if (sval !== undefined) return quoted(sval.sval ?? '');
+  if (ival !== undefined) return String(ival.ival ?? 0);
+  if (boolval !== undefined) return String(boolval.boolval ?? false);
+  return fval?.fval ?? UNKNOWN;
+}
+
+/** The text from the bound on, in one spelling, because it is part of the key of stored plans. */
+function clausesOf(all: readonly Token[]): string {
+  const keywords = all.map(keywordOf);
+  const from = keywords.includes('for') ? keywords.indexOf('for') : keywords.lastIndexOf('default');
+  const words = all.slice(from, -1).map((token) => keywordOf(token).toUpperCase() || token.text);
   return words.join(' ').replaceAll('( ', '(').replaceAll(' )', ')').replaceAll(' ,', ',');
 }
 

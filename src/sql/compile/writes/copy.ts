@@ -3,7 +3,9 @@
  * gives the row count, as a number or a variable. COPY is not planned.
  */
 
-import type { Token, Tokens } from '../../script/lexer.ts';
+import { type Node, nodeAs } from '../../parse/tree.ts';
+import { nameIn, pathOf, withoutRowCount } from '../../script/ddl/trees.ts';
+import { type Token, Tokens } from '../../script/lexer.ts';
 import {
   constantOf,
   type Expression,
@@ -11,7 +13,6 @@ import {
   type Names,
 } from '../../script/pgbench/expression.ts';
 import { Refusal } from '../../script/problem.ts';
-import { readTable } from '../../script/statements/table-commands.ts';
 import { PLAIN, type Template } from '../../script/template.ts';
 import { leavesOf } from '../partitions/hierarchy.ts';
 import { routingOf } from '../partitions/routing.ts';
@@ -25,20 +26,17 @@ export interface CopyText {
   readonly count: Expression;
 }
 
-/** Parses a COPY statement, or returns null if none starts here. */
-export function readCopy(tokens: Tokens, names: Names): CopyText | null {
-  if (!tokens.skipWords('copy')) return null;
-  const table = readTable(tokens);
-  skipBrackets(tokens);
-  if (!tokens.skipWords('from', 'stdin')) tokens.refuse('expected FROM STDIN');
-  tokens.skipWords('with');
-  skipBrackets(tokens);
-  if (!tokens.skipWords('rows')) {
+/** Reads a COPY statement. `tree` is that of its tokens without the row count. */
+export function readCopy(tokens: Tokens, names: Names, tree: Node): CopyText {
+  const { relation, is_from: isFrom, filename, whereClause } = nodeAs(tree, 'CopyStmt')!;
+  if (!isFrom || filename !== undefined) tokens.refuse('is supported only with FROM STDIN');
+  if (whereClause) tokens.warn(nameIn(tokens, 'where'), 'is ignored: all rows are stored');
+  if (withoutRowCount(tokens.all) === tokens.all) {
+    tokens.takeRest();
     tokens.refuse('expected ROWS and a row count, because a script has no COPY data');
   }
-  const count = readCount(tokens, names);
-  tokens.expectEnd('is not supported after the row count');
-  return { table, count };
+  const count = readCount(new Tokens(tokens.all.slice(-2)), names);
+  return { table: nameIn(tokens, pathOf(relation!)), count };
 }
 
 function readCount(tokens: Tokens, names: Names): Expression {
@@ -49,12 +47,6 @@ function readCount(tokens: Tokens, names: Names): Expression {
   }
   if (kind !== 'variable') tokens.refuse('expected an integer or a :variable');
   return new ExpressionParser(tokens, names, true).operand();
-}
-
-/** Skips a parenthesized list of columns or options. */
-function skipBrackets(tokens: Tokens): void {
-  if (!tokens.skipSymbol('(')) return;
-  while (!tokens.isAtEnd && !tokens.skipSymbol(')')) tokens.take();
 }
 
 /** Compiles COPY. All rows go to one partition: the newest, the current, or a random one. */

@@ -1,9 +1,8 @@
 /** REFRESH MATERIALIZED VIEW: the view's planned query, run as one step of a command. */
-import { nodeAs } from '../../parse/tree.ts';
+import { type Node, nodeAs } from '../../parse/tree.ts';
 import { DdlCommand } from '../../script/ddl/command.ts';
 import { refresh } from '../../script/ddl/maintenance.ts';
 import type { ScriptSchema } from '../../script/ddl/schema.ts';
-import { simpleTree } from '../../script/ddl/simple/statements.ts';
 import type { Tokens } from '../../script/lexer.ts';
 import type { ReadTemplate } from '../../script/program.ts';
 import { PLAIN } from '../../script/template.ts';
@@ -16,12 +15,12 @@ export interface Refresh {
   readonly around: (query: ReadTemplate | null) => ReadTemplate;
 }
 
-/** Returns null if no REFRESH begins here. */
-export function readPlannedRefresh(tokens: Tokens, schema: ScriptSchema): Refresh | null {
+/** Compiles the REFRESH whose tree is `node`. */
+export function readPlannedRefresh(tokens: Tokens, schema: ScriptSchema, node: Node): Refresh {
   const place = tokens.next;
-  if (!tokens.skipWords('refresh', 'materialized', 'view')) return null;
+  tokens.skipWords('refresh', 'materialized', 'view');
   const command = new DdlCommand(tokens, schema);
-  const tree = nodeAs(simpleTree(tokens.all).tree, 'RefreshMatViewStmt')!;
+  const tree = nodeAs(node, 'RefreshMatViewStmt')!;
   refresh(command, tree);
   tokens.skipWords('concurrently');
   const name = tokens.takeRest().slice(0, tree.relation!.schemaname === undefined ? 1 : 3);

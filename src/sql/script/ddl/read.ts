@@ -4,7 +4,7 @@
  */
 import type { LockMode } from '../../../postgres/locking/lock-modes.ts';
 import type { Node } from '../../parse/tree.ts';
-import { Tokens } from '../lexer.ts';
+import { type Token, Tokens } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import type { Template } from '../template.ts';
 import { alterTable, moveToSchema, rename } from './alter-table.ts';
@@ -13,7 +13,7 @@ import { alterIndex, createIndex, dropIndexes, reindex } from './indexes.ts';
 import { analyze, cluster, truncate, vacuumFull } from './maintenance.ts';
 import { comment, createTable, createTableAs, dropTables, otherObject } from './objects.ts';
 import type { ScriptSchema } from './schema.ts';
-import { simpleTree } from './simple/statements.ts';
+import { type SimpleTree, simpleTree } from './simple/statements.ts';
 import { ddlText, isOn, type TreeSource } from './trees.ts';
 
 export const DDL_WORDS = [
@@ -22,43 +22,49 @@ export const DDL_WORDS = [
 ];
 
 /**
- * Returns null, without taking a token, for any other statement, a plain VACUUM and REFRESH.
- * Without `trees`, the syntax of the rarer forms is checked only in part.
+ * Compiles a statement for which `isDdl` holds. `tree` is null while statements are only being
+ * collected.
  */
-export function readDdl(given: Tokens, schema: ScriptSchema, trees?: TreeSource): Template | null {
-  if (given.next !== given.all[0] || !isDdl(given)) return null;
+export function readDdl(given: Tokens, schema: ScriptSchema, tree: Node | null): Template {
   const command = new DdlCommand(new Tokens(given.all), schema);
-  const tree = treeOf(given, trees);
-  if (tree !== null && !compileDdl(command, tree)) return null;
+  if (tree !== null) compileDdl(command, tree);
   given.takeRest();
   given.warnings.push(...command.tokens.warnings);
   return command.template;
 }
 
-function isDdl(tokens: Tokens): boolean {
-  if (tokens.isWord('vacuum')) return tokens.all.some(({ value }) => value === 'full');
+/** Whether the tokens are at the start of DDL or a maintenance command other than REFRESH. */
+export function isDdl(tokens: Tokens): boolean {
   const words = DDL_WORDS.filter((word) => word !== 'REFRESH').map((word) => word.toLowerCase());
-  return tokens.isWord('analyse', ...words);
+  return tokens.next === tokens.all[0] && tokens.isWord('analyse', ...words);
 }
 
-function treeOf({ all }: Tokens, trees: TreeSource | undefined): Node | null {
+/**
+ * Returns the built-in reader's tree if it has checked every token, or else what `trees` gives.
+ * Without `trees`, the syntax of the rarer forms is checked only in part.
+ */
+export function treeOf(all: readonly Token[], trees: TreeSource | undefined): Node | null {
   if (trees === undefined) return simpleTree(all).tree;
+  const simple = trySimpleTree(all);
+  return simple?.isChecked ? simple.tree : trees(ddlText(all));
+}
+
+/** The built-in reader's tree; null if it cannot read the statement. */
+export function trySimpleTree(all: readonly Token[]): SimpleTree | null {
   try {
-    const { tree, isChecked } = simpleTree(all);
-    if (isChecked) return tree;
+    return simpleTree(all);
   } catch (thrown) {
     if (!(thrown instanceof Refusal)) throw thrown;
+    return null;
   }
-  return trees(ddlText(all));
 }
 
-/** Adds a statement's steps to `command`. Returns false for a VACUUM that is not FULL. */
-export function compileDdl(command: DdlCommand, tree: Node): boolean {
+/** Adds a statement's steps to `command`. A VACUUM that is not FULL has none. */
+export function compileDdl(command: DdlCommand, tree: Node): void {
   if ('VacuumStmt' in tree) {
     const statement = tree.VacuumStmt;
     if (!statement.is_vacuumcmd) analyze(command, statement);
     else if (isOn(statement.options, 'full')) vacuumFull(command, statement);
-    else return false;
   } else if ('LockStmt' in tree) {
     const { relations, mode, nowait } = tree.LockStmt;
     command.verb = 'lock';
@@ -72,7 +78,6 @@ export function compileDdl(command: DdlCommand, tree: Node): boolean {
   else if ('CreateTableAsStmt' in tree) createTableAs(command, tree.CreateTableAsStmt);
   else if ('GrantStmt' in tree || 'GrantRoleStmt' in tree) command.catalog('attribute');
   else changeObject(command, tree);
-  return true;
 }
 
 /** Statements that have one kind of tree for many kinds of object. */

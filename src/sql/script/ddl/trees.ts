@@ -1,6 +1,6 @@
 /** Where the parse trees of DDL come from, and how their names and options are read. */
 import { findNodes, type Node, namesOf, nodeAs, type RangeVar } from '../../parse/tree.ts';
-import type { Token } from '../lexer.ts';
+import { keywordOf, type Token, type Tokens } from '../lexer.ts';
 
 /** A statement for Postgres's parser. An offset in `sql` plus `offset` is one in the script. */
 export interface DdlText {
@@ -21,9 +21,23 @@ export function ddlText(tokens: readonly Token[]): DdlText {
   return { sql, offset };
 }
 
+/** A statement's tokens without the `ROWS count` that stands for the data of a COPY. */
+export function withoutRowCount(all: readonly Token[]): readonly Token[] {
+  const isCounted = keywordOf(all[0]!) === 'copy' && all.length > 4;
+  return isCounted && keywordOf(all.at(-3)!) === 'rows' ? all.toSpliced(-3, 2) : all;
+}
+
 /** The parts of a relation's name. */
 export function pathOf({ schemaname, relname }: RangeVar): string[] {
   return schemaname === undefined ? [relname!] : [schemaname, relname!];
+}
+
+/** A name, located in its statement. Its value has its schema unless that is `public`. */
+export function nameIn(tokens: Tokens, path: string | readonly string[]): Token {
+  const parts = [path].flat().slice(-2);
+  const value = parts.length > 1 && parts[0] === 'public' ? parts[1]! : parts.join('.');
+  const place = tokens.find((token) => token.kind === 'name' && token.value === parts.at(-1));
+  return { ...(place ?? tokens.all[0]!), value };
 }
 
 /** The parts of an object's name in DROP or COMMENT. */

@@ -21,7 +21,7 @@ export function advisoryStatement(tokens: Tokens, names: Names): Template | null
   if (!FUNCTIONS.includes(name.value)) throw new Refusal(name, 'is no function', FUNCTIONS);
   const isSelect = tokens.skipWords('select');
   if (tokens.skipWords('pg_catalog')) tokens.expectSymbol('.');
-  if (!isSelect || !tokens.skipWords(name.value)) {
+  if (!isSelect || tokens.take() !== name) {
     throw new Refusal(name, `is supported alone: SELECT ${name.value}(key)`);
   }
   const [, tries, ofTransaction, verb, shared] = FUNCTION.exec(name.value)!;

@@ -36,12 +36,13 @@ function readCount(tokens: Tokens): number {
   const { kind, text } = tokens.next;
   if (kind !== 'integer') return 1;
   if (Number(text) === 0) tokens.refuse('is not supported; FETCH can only move forward');
+  tokens.isChecked &&= Number(text) <= 0x7fff_ffff;
   tokens.take();
   return Number(text);
 }
 
 function readName(tokens: Tokens): string {
-  return tokens.expectName('a cursor name').value;
+  return tokens.expectIdentifier('a cursor name').value;
 }
 
 /** Parses DECLARE up to its query, or returns null if none starts here. */

@@ -1,9 +1,11 @@
+import { findNodes, nodeAs } from '../../parse/tree.ts';
 import { pgbenchSchema } from '../ddl/pgbench-schema.ts';
-import { readDdl } from '../ddl/read.ts';
+import { isDdl, readDdl, treeOf } from '../ddl/read.ts';
 import { ScriptSchema } from '../ddl/schema.ts';
-import type { TreeSource } from '../ddl/trees.ts';
+import { ddlText, type TreeSource } from '../ddl/trees.ts';
 import type { Tokens } from '../lexer.ts';
 import { TABLES, tableOf } from '../pgbench/tables.ts';
+import { Refusal } from '../problem.ts';
 import type { Template } from '../template.ts';
 import { readVacuum, vacuumOf } from './vacuum.ts';
 
@@ -18,9 +20,18 @@ export function maintenanceStatement(
   schema: ScriptSchema,
   trees?: TreeSource,
 ): Template | null {
-  const ddl = readDdl(tokens, schema, trees);
-  const vacuum = ddl === null ? readVacuum(tokens) : null;
-  if (vacuum === null) return ddl;
+  if (!isDdl(tokens)) return null;
+  let tree = treeOf(tokens.all, trees);
+  if (findNodes(tree, 'PartitionCmd').length > 0) {
+    throw new Refusal(tokens.next, 'changes partitions; define the tables in workload.schema');
+  }
+  const created = nodeAs(tree, 'CreateStmt');
+  if (created?.partbound !== undefined) {
+    // Only a planned script has partitions. Without plans, this is a new, empty table.
+    tree = trees?.(ddlText(tokens.all)) ?? { CreateStmt: { ...created, inhRelations: [] } };
+  }
+  const vacuum = readVacuum(tokens, tree);
+  if (vacuum === null) return readDdl(tokens, schema, tree);
   const named = vacuum.tables.length > 0 ? vacuum.tables.map(tableOf) : TABLES;
   return vacuumOf(
     vacuum,

@@ -4,7 +4,8 @@
  *
  * Left out: the errors for a name that a session has prepared twice or not at all.
  */
-import type { Token, Tokens } from '../lexer.ts';
+import { isPlainExecute, isPlainPrepare } from '../ddl/simple/queries.ts';
+import { keywordOf, type Token, type Tokens } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import { closingBracket, splitList } from './computed-values.ts';
 
@@ -20,7 +21,8 @@ export class SqlPrepared {
 
   /** Reads `PREPARE name [(types)] AS query`. Returns false for any other statement. */
   prepare(tokens: Tokens): boolean {
-    if (!tokens.isWord('prepare') || tokens.following.value === 'transaction') return false;
+    if (!tokens.isWord('prepare') || keywordOf(tokens.following) === 'transaction') return false;
+    tokens.isChecked &&= isPlainPrepare(tokens.all);
     const first = tokens.take();
     const name = tokens.expectName('the name of a prepared statement');
     if (tokens.skipSymbol('(')) while (!tokens.isAtEnd && !tokens.isWord('as')) tokens.take();
@@ -34,6 +36,7 @@ export class SqlPrepared {
   /** Reads `EXECUTE name [(arguments)]`. Returns null for any other statement. */
   execute(tokens: Tokens, text: string): ExecutedQuery | null {
     if (!tokens.skipWords('execute')) return null;
+    tokens.isChecked &&= isPlainExecute(tokens.all);
     const name = tokens.expectName('the name of a prepared statement');
     const query = this.queries.get(name.value);
     if (query === undefined) {

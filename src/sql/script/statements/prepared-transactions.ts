@@ -1,6 +1,6 @@
 /** Parses PREPARE TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED, with a quoted name. */
 
-import type { Token, Tokens } from '../lexer.ts';
+import { isString, type Token, type Tokens } from '../lexer.ts';
 import type { Expression, Names } from '../pgbench/expression.ts';
 import type { Environment } from '../pgbench/functions.ts';
 import { Refusal } from '../problem.ts';
@@ -13,8 +13,8 @@ const MOST_CHARACTERS = 200;
 export function preparedStatement(tokens: Tokens, names: Names): Template | null {
   const verb = verbOf(tokens);
   if (verb === null) return null;
-  const token = tokens.take();
-  if (token.kind !== 'text') throw new Refusal(token, 'must be a quoted name');
+  if (tokens.next.kind !== 'text') tokens.refuse('must be a quoted name');
+  const token = tokens.takeOperand('a name', isString);
   if (token.value.length >= MOST_CHARACTERS) throw new Refusal(token, 'is too long for a name');
   tokens.expectEnd('is not supported after the name of a prepared transaction');
   const gid = withVariables(token, names);

@@ -1,6 +1,6 @@
 /** Parses transaction control statements with their options, savepoints, and CHECKPOINT. */
 import type { TransactionSettings } from '../../../postgres/protocol/statement.ts';
-import type { Token, Tokens } from '../lexer.ts';
+import { keywordOf, type Token, type Tokens } from '../lexer.ts';
 import type { ReadTemplate } from '../program.ts';
 import { PLAIN, type Template } from '../template.ts';
 
@@ -9,9 +9,17 @@ function of(verb: Template['verb'], settings: TransactionSettings | null): Templ
   return { verb, relation: null, rows: { kind: 'none' }, details };
 }
 
+export const TRANSACTION_WORDS: readonly string[] = [
+  ...['begin', 'start', 'commit', 'end', 'rollback', 'abort', 'savepoint', 'release', 'checkpoint'],
+];
+
 /** Parses a statement that begins, ends or configures a transaction. Returns null for others. */
 export function transactionStatement(tokens: Tokens): Template | null {
-  if (tokens.skipWords('begin') || tokens.skipWords('start')) return beginStatement(tokens);
+  if (tokens.skipWords('begin')) return beginStatement(tokens);
+  if (tokens.skipWords('start')) {
+    tokens.expectWord('transaction');
+    return of('begin', transactionModes(tokens));
+  }
   if (tokens.skipWords('commit') || tokens.skipWords('end')) return endStatement(tokens, 'commit');
   if (tokens.skipWords('rollback') || tokens.skipWords('abort')) {
     return endStatement(tokens, 'rollback');
@@ -21,8 +29,8 @@ export function transactionStatement(tokens: Tokens): Template | null {
   return tokens.skipWords('checkpoint') ? checkpointStatement(tokens) : null;
 }
 
-/** After BEGIN or START. */
-export function beginStatement(tokens: Tokens): Template {
+/** After BEGIN. */
+function beginStatement(tokens: Tokens): Template {
   if (!tokens.skipWords('work')) tokens.skipWords('transaction');
   return of('begin', transactionModes(tokens));
 }
@@ -40,7 +48,7 @@ export function transactionModes(tokens: Tokens): TransactionSettings | null {
       const known = 'ISOLATION LEVEL, READ ONLY, READ WRITE and [NOT] DEFERRABLE';
       tokens.refuse(`is not a transaction mode; the modes are ${known}`);
     }
-    tokens.skipSymbol(',');
+    if (tokens.skipSymbol(',') && tokens.isAtEnd) tokens.refuse('expected a transaction mode');
   }
   if (deferrable !== null) {
     tokens.warn(deferrable, 'is ignored: the transaction does not wait for a safe snapshot');
@@ -49,26 +57,32 @@ export function transactionModes(tokens: Tokens): TransactionSettings | null {
 }
 
 /** Parses the name after SAVEPOINT, RELEASE [SAVEPOINT] or ROLLBACK TO [SAVEPOINT]. */
-export function savepointStatement(
+function savepointStatement(
   tokens: Tokens,
   verb: 'savepoint' | 'release' | 'rollback to',
 ): Template {
   if (verb !== 'savepoint' && tokens.following.kind !== 'end') tokens.skipWords('savepoint');
-  let savepoint = tokens.takeOperand('the name of a savepoint').value;
+  const name = tokens.takeOperand('the name of a savepoint');
+  let savepoint = name.value;
+  let end = name.offset + name.text.length;
   // `sp_:n` is one name, whatever the variable's value.
-  while (tokens.next.kind === 'variable') savepoint += tokens.take().text;
+  while (tokens.next.kind === 'variable') {
+    const { offset, text } = tokens.take();
+    tokens.isChecked &&= offset === end && text[0] === ':' && name.text[0] !== '"';
+    savepoint += text;
+    end = offset + text.length;
+  }
   tokens.expectEnd('is not supported after the name of a savepoint');
   return { verb, relation: null, rows: { kind: 'none' }, details: { ...PLAIN, savepoint } };
 }
 
 /** Parses the rest of COMMIT, END, ROLLBACK or ABORT. */
-export function endStatement(tokens: Tokens, verb: 'commit' | 'rollback'): ReadTemplate {
+function endStatement(tokens: Tokens, verb: 'commit' | 'rollback'): ReadTemplate {
   if (!tokens.skipWords('work')) tokens.skipWords('transaction');
-  if (verb === 'rollback' && tokens.skipWords('to')) {
+  if (keywordOf(tokens.all[0]!) === 'rollback' && tokens.skipWords('to')) {
     return savepointStatement(tokens, 'rollback to');
   }
-  tokens.skipWords('and', 'no', 'chain');
-  const chains = tokens.skipWords('and', 'chain');
+  const chains = !tokens.skipWords('and', 'no', 'chain') && tokens.skipWords('and', 'chain');
   tokens.expectEnd('is not supported after the end of a transaction');
   return chains ? { ...of(verb, null), chains } : of(verb, null);
 }
@@ -87,7 +101,7 @@ export function chainedBegin(earlier: readonly Template[]): Template {
 }
 
 /** CHECKPOINT requests an immediate checkpoint and waits for it. */
-export function checkpointStatement(tokens: Tokens): Template {
+function checkpointStatement(tokens: Tokens): Template {
   tokens.expectEnd('is not supported after CHECKPOINT');
   return of('checkpoint', null);
 }

@@ -13,8 +13,9 @@ import type { StatementDetails } from '../../../postgres/protocol/statement.ts';
 import { isPostgresFunction } from '../../parse/function-names.ts';
 import { COLUMN_KEYWORDS } from '../../parse/keywords.ts';
 import { DDL_WORDS } from '../ddl/read.ts';
+import { isPlainQuery } from '../ddl/simple/queries.ts';
 import type { TreeSource } from '../ddl/trees.ts';
-import { isIdentifier, type Token, type Tokens } from '../lexer.ts';
+import { isIdentifier, keywordOf, type Token, type Tokens } from '../lexer.ts';
 import { type Expression, ExpressionParser, type Names } from '../pgbench/expression.ts';
 import { type SqlTable, tableOf } from '../pgbench/tables.ts';
 import { Refusal } from '../problem.ts';
@@ -26,12 +27,7 @@ import { preparedStatement } from './prepared-transactions.ts';
 import { isServerFunction } from './server-calls.ts';
 import { SESSION_WORDS, sessionStatement } from './session.ts';
 import { readTable } from './table-commands.ts';
-import {
-  beginStatement,
-  checkpointStatement,
-  endStatement,
-  savepointStatement,
-} from './transactions.ts';
+import { TRANSACTION_WORDS, transactionStatement } from './transactions.ts';
 
 type Reader = (parser: StatementParser) => Template;
 
@@ -40,18 +36,10 @@ const STATEMENTS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ['update', (parser) => parser.update()],
   ['insert', (parser) => parser.insert()],
   ['delete', (parser) => parser.delete()],
-  ['begin', (parser) => beginStatement(parser.tokens)],
-  ['start', (parser) => beginStatement(parser.tokens)],
-  ['commit', (parser) => endStatement(parser.tokens, 'commit')],
-  ['end', (parser) => endStatement(parser.tokens, 'commit')],
-  ['rollback', (parser) => endStatement(parser.tokens, 'rollback')],
-  ['abort', (parser) => endStatement(parser.tokens, 'rollback')],
-  ['savepoint', (parser) => savepointStatement(parser.tokens, 'savepoint')],
-  ['release', (parser) => savepointStatement(parser.tokens, 'release')],
-  ['checkpoint', (parser) => checkpointStatement(parser.tokens)],
 ]);
 
 const OTHERS = [
+  ...TRANSACTION_WORDS.map((word) => word.toUpperCase()),
   ...SESSION_WORDS.map((word) => word.toUpperCase()),
   'DECLARE',
   'FETCH',
@@ -73,12 +61,16 @@ export function readStatement(
     advisoryStatement(tokens, names) ??
     cursorStatement(tokens) ??
     preparedStatement(tokens, names) ??
+    transactionStatement(tokens) ??
     maintenanceStatement(tokens, schema, trees);
   if (own !== null) return own;
   const cursor = readDeclaration(tokens);
-  if (cursor !== null) return declaredScan(tokens, cursor, readStatement(tokens, names));
+  if (cursor !== null) {
+    tokens.isChecked &&= isPlainQuery(tokens.all.slice(tokens.all.indexOf(tokens.next)));
+    return declaredScan(tokens, cursor, readStatement(tokens, names));
+  }
   const first = tokens.next;
-  const read = first.kind === 'name' ? STATEMENTS.get(first.value) : undefined;
+  const read = STATEMENTS.get(keywordOf(first));
   if (read === undefined) {
     const why = `is not a supported statement; supported: ${SUPPORTED.join(', ')}`;
     return tokens.refuse(why, first.kind === 'name' ? SUPPORTED : []);
@@ -326,7 +318,7 @@ class StatementParser {
   private qualified(table: SqlTable): Token {
     const { tokens } = this;
     const isQualified = tokens.following.text === '.';
-    if (isQualified && tokens.isWord(this.rangeName!)) {
+    if (isQualified && tokens.next.kind === 'name' && tokens.next.value === this.rangeName) {
       tokens.take();
       tokens.take();
     }

@@ -1,13 +1,15 @@
 /**
- * Parses VACUUM, with parenthesized or legacy options (gram.y: VacuumStmt). A partitioned table
+ * Compiles VACUUM from its parse tree. A partitioned table
  * means all its partitions, and no name means all tables. FULL is handled in `ddl/`. Options
  * without an effect on the model (VERBOSE, PARALLEL ...) are accepted and ignored.
  */
 import type { VacuumOptions } from '../../../postgres/autovacuum/autovacuum.ts';
 import type { Relation } from '../../../postgres/protocol/statement.ts';
+import { findNodes, type Node, nodeAs } from '../../parse/tree.ts';
+import { isOn, nameIn, optionOf, pathOf } from '../ddl/trees.ts';
 import type { Token, Tokens } from '../lexer.ts';
+import { Refusal } from '../problem.ts';
 import { PLAIN, type Template } from '../template.ts';
-import { readTable } from './table-commands.ts';
 
 /** A parsed VACUUM statement. */
 export interface VacuumText {
@@ -47,39 +49,26 @@ const OPTIONS: Readonly<Record<string, (options: Options, value: string, isOn: b
 
 const OFF = ['off', 'false', '0', 'no'];
 
-/** Parses VACUUM, or returns null if it does not start here. */
-export function readVacuum(tokens: Tokens): VacuumText | null {
-  const place = tokens.next;
-  if (!tokens.skipWords('vacuum')) return null;
+/** Returns null unless the tree is that of a VACUUM without FULL. */
+export function readVacuum(tokens: Tokens, tree: Node | null): VacuumText | null {
+  const statement = nodeAs(tree, 'VacuumStmt');
+  if (!statement?.is_vacuumcmd || isOn(statement.options, 'full')) return null;
   const options: Options = {};
-  if (tokens.isSymbol('(')) inBrackets(tokens, options);
-  else {
-    if (tokens.skipWords('freeze')) options.freeze = true;
-    tokens.skipWords('verbose');
-    if (tokens.skipWords('analyze')) options.analyze = true;
+  for (const { defname = '' } of findNodes(statement.options, 'DefElem')) {
+    if (!Object.hasOwn(OPTIONS, defname)) {
+      const names = Object.keys(OPTIONS).map((name) => name.toUpperCase());
+      const why = `is not supported; supported: ${names.join(', ')}`;
+      throw new Refusal(nameIn(tokens, defname), why, names);
+    }
+    const value = optionOf(statement.options, defname)!.toLowerCase();
+    OPTIONS[defname]!(options, value, !OFF.includes(value));
   }
-  const tables: Token[] = [];
-  if (!tokens.isAtEnd) {
-    do tables.push(readTable(tokens));
-    while (tokens.skipSymbol(','));
-  }
-  tokens.expectEnd('is not supported after the table list of VACUUM');
-  return { kind: 'vacuum', place, options, tables };
-}
-
-function inBrackets(tokens: Tokens, options: Options): void {
-  tokens.expectSymbol('(');
-  do {
-    const names = Object.keys(OPTIONS).map((name) => name.toUpperCase());
-    const take = OPTIONS[tokens.next.value];
-    if (take === undefined)
-      tokens.refuse(`is not supported; supported: ${names.join(', ')}`, names);
-    tokens.take();
-    const isBare = tokens.isSymbol(',', ')');
-    const value = isBare ? 'on' : tokens.take().value;
-    take(options, value, !OFF.includes(value));
-  } while (tokens.skipSymbol(','));
-  tokens.expectSymbol(')');
+  const tables = findNodes(statement.rels, 'VacuumRelation').map(({ relation }) =>
+    nameIn(tokens, pathOf(relation!)),
+  );
+  const skipped = findNodes(statement.rels, 'VacuumRelation').some((each) => !each.relation!.inh);
+  if (skipped) tokens.warn(nameIn(tokens, 'only'), 'is ignored: all partitions are vacuumed');
+  return { kind: 'vacuum', place: tokens.all[0]!, options, tables };
 }
 
 /** Compiles a VACUUM of `tables`. `first` is the relation of the first one. */

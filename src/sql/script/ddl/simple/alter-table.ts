@@ -2,6 +2,7 @@
 import type { AlterTableCmd, AlterTableType, Node, RenameStmt } from '../../../parse/tree.ts';
 import { newColumn, tableConstraint } from './constraints.ts';
 import { outline, value } from './expressions.ts';
+import { partitionAction } from './partitions.ts';
 import { type DdlTokens, strings } from './parts.ts';
 
 /** Actions by their first words. One type stands for all that have its lock and effect. */
@@ -44,7 +45,9 @@ export function alterTableTree(tokens: DdlTokens): Node {
     const newschema = tokens.identifier('a schema');
     return { AlterObjectSchemaStmt: { objectType: 'OBJECT_TABLE', newschema, ...table } };
   }
-  const cmds = tokens.list(() => ({ AlterTableCmd: action(tokens) }));
+  const partition = partitionAction(tokens);
+  const actions = partition === null ? tokens.list(() => action(tokens)) : [partition];
+  const cmds = actions.map((each) => ({ AlterTableCmd: each }));
   return { AlterTableStmt: { objtype: 'OBJECT_TABLE', cmds, ...table } };
 }
 

@@ -2,12 +2,22 @@
 import type { Node, ObjectType, RangeVar } from '../../../parse/tree.ts';
 import { isIdentifier } from '../../lexer.ts';
 import { pathOf } from '../trees.ts';
+import { partitionBound } from './partitions.ts';
 import { DdlTokens, strings } from './parts.ts';
+import { readsInFull } from './queries.ts';
 
 /** After CREATE TABLE or CREATE MATERIALIZED VIEW. */
 export function createTableTree(tokens: DdlTokens): Node {
   const ifNotExists = tokens.skipWords('if', 'not', 'exists');
   const relation = tokens.relation();
+  if (tokens.skipWords('partition', 'of')) {
+    const parent = { inhRelations: [{ RangeVar: tokens.relation() }] };
+    const hasColumns = tokens.isSymbol('(') && tokens.group().length > 0;
+    const partbound = partitionBound(tokens);
+    if (tokens.takeRest().length > 0 || hasColumns) tokens.isChecked = false;
+    return { CreateStmt: { relation, partbound, if_not_exists: ifNotExists, ...parent } };
+  }
+  tokens.isChecked = false;
   while (tokens.takeUntil('as').length > 0 || tokens.skipSymbol(','));
   const isOfQuery = tokens.isWord('as');
   tokens.takeRest();
@@ -21,6 +31,33 @@ export function createTableTree(tokens: DdlTokens): Node {
   ];
   const inhRelations = tablesAfter(tokens, 'inherits').map((each) => ({ RangeVar: each }));
   return { CreateStmt: { relation, tableElts, inhRelations, if_not_exists: ifNotExists } };
+}
+
+/** Skips `[GLOBAL | LOCAL] TEMPORARY TABLE`. */
+export function skipTemporaryTable(tokens: DdlTokens): boolean {
+  return [[], ['global'], ['local']].some((scope) =>
+    ['temp', 'temporary'].some((word) => tokens.skipWords(...scope, word, 'table')),
+  );
+}
+
+/** After CREATE TEMPORARY TABLE. Columns of common types are checked. */
+export function temporaryTableTree(tokens: DdlTokens): Node {
+  tokens.skipWords('if', 'not', 'exists');
+  const relation = { ...tokens.relation(), relpersistence: 't' };
+  const rest = tokens.takeRest();
+  const column = (each: DdlTokens) => {
+    each.identifier();
+    each.type();
+    while (each.skipWords('not', 'null') || each.skipWords('primary', 'key'));
+  };
+  tokens.isChecked &&= readsInFull([...rest, tokens.next], (each) => {
+    each.parenthesized(() => each.list(() => column(each)));
+    if (!each.skipWords('on', 'commit') || each.skipWords('drop')) return;
+    if (!each.skipWords('delete')) each.expectWord('preserve');
+    each.expectWord('rows');
+  });
+  const drops = rest.some(({ value }, at) => value === 'drop' && rest[at - 1]?.value === 'commit');
+  return { CreateStmt: { relation, oncommit: drops ? 'ONCOMMIT_DROP' : 'ONCOMMIT_NOOP' } };
 }
 
 /** After `verb`, at the kind of an object other than a table or an index. */

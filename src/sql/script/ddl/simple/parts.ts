@@ -1,6 +1,6 @@
 /** Names, types and constants of the simple forms of DDL, as the nodes that Postgres makes. */
 import type { Node, RangeVar, TypeName } from '../../../parse/tree.ts';
-import { isIdentifier, type Token, Tokens } from '../../lexer.ts';
+import { isIdentifier, isString, type Token, Tokens } from '../../lexer.ts';
 import { Refusal } from '../../problem.ts';
 
 /** NAMEDATALEN - 1. Postgres truncates longer names. */
@@ -26,11 +26,8 @@ export function strings(names: readonly string[]): Node[] {
   return names.map((sval) => ({ String: { sval } }));
 }
 
-/** A cursor in which a quoted name is never a keyword. */
+/** A cursor in which the value of a quoted name keeps its quotes. */
 export class DdlTokens extends Tokens {
-  /** False once a part has been accepted that Postgres might reject. */
-  isChecked = true;
-
   constructor(tokens: readonly Token[]) {
     super(tokens.map((each) => (each.text[0] === '"' ? { ...each, value: each.text } : each)));
   }
@@ -131,6 +128,21 @@ export class DdlTokens extends Tokens {
       return { DefElem: { defname, ...(sval !== undefined && { arg: { String: { sval } } }) } };
     };
     this.isChecked = false;
+    return this.parenthesized(() => this.list(option));
+  }
+
+  /** The options of VACUUM or COPY, `(name [value], ...)`. `keywords` are reserved names. */
+  utilityOptions(...keywords: string[]): Node[] {
+    const option = (): Node => {
+      this.isChecked &&= isIdentifier(this.next) || this.isWord(...keywords);
+      const defname = this.expectName('an option').value;
+      const { next } = this;
+      const isPlain = isIdentifier(next) || isString(next) || next.kind === 'integer';
+      const isTaken = isPlain || this.isWord('true', 'false', 'on');
+      const first = isTaken ? [this.take()] : [];
+      const sval = [...first, ...this.skipUntil()].at(-1)?.value;
+      return { DefElem: { defname, ...(sval !== undefined && { arg: { String: { sval } } }) } };
+    };
     return this.parenthesized(() => this.list(option));
   }
 

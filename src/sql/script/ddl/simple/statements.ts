@@ -7,10 +7,16 @@ import type { Token } from '../../lexer.ts';
 import { readLockMode } from '../../statements/table-commands.ts';
 import { alterTableTree } from './alter-table.ts';
 import { alterIndexTree, createIndexTree } from './indexes.ts';
-import { commentTree, createTableTree, objectTree } from './objects.ts';
+import {
+  commentTree,
+  createTableTree,
+  objectTree,
+  skipTemporaryTable,
+  temporaryTableTree,
+} from './objects.ts';
 import { DdlTokens, strings } from './parts.ts';
 
-const MODIFIERS = ['temp', 'temporary', 'unlogged', 'recursive', 'constraint'];
+const MODIFIERS = ['global', 'local', 'temp', 'temporary', 'unlogged', 'recursive', 'constraint'];
 
 export interface SimpleTree {
   readonly tree: Node;
@@ -45,6 +51,7 @@ function statement(tokens: DdlTokens): Node {
     tokens.skipUnchecked('continue', 'identity');
     return { TruncateStmt: { relations, restart_seqs: restarts, behavior: tokens.behavior() } };
   }
+  if (tokens.skipWords('copy')) return copy(tokens);
   if (tokens.skipWords('reindex')) return reindex(tokens);
   if (tokens.skipWords('cluster')) {
     if (tokens.isSymbol('(')) tokens.options();
@@ -62,7 +69,7 @@ function statement(tokens: DdlTokens): Node {
   else if (!tokens.isWord('vacuum', 'analyze')) tokens.refuse('is not a supported statement');
   const isVacuum = tokens.take().value === 'vacuum';
   const options = isVacuum ? vacuumOptions(tokens) : tokens.isSymbol('(') ? tokens.options() : [];
-  tokens.skipUnchecked('verbose');
+  if (!isVacuum) tokens.skipUnchecked('verbose');
   const named = (): Node => {
     const isOnly = tokens.skipUnchecked('only');
     const relation = { ...tokens.relation(), inh: !isOnly };
@@ -75,12 +82,12 @@ function statement(tokens: DdlTokens): Node {
 
 /** After `verb`, which is CREATE, ALTER or DROP. */
 function definition(tokens: DdlTokens, verb: string): Node {
+  if (verb === 'create' && skipTemporaryTable(tokens)) return temporaryTableTree(tokens);
   tokens.skipUnchecked('or', 'replace');
   while (MODIFIERS.some((word) => tokens.skipUnchecked(word)));
   if (tokens.skipWords('table') || tokens.skipUnchecked('materialized', 'view')) {
     if (verb === 'alter') return alterTableTree(tokens);
     if (verb === 'drop') return drop(tokens, { removeType: 'OBJECT_TABLE' });
-    tokens.isChecked = false;
     return createTableTree(tokens);
   }
   const unique = verb === 'create' && tokens.skipWords('unique', 'index');
@@ -110,21 +117,28 @@ function reindex(tokens: DdlTokens): Node {
   return { ReindexStmt: { kind, params, name } };
 }
 
+/** The words of the options of VACUUM FULL for which stored plans have no parse tree. */
+const FULL_OPTIONS =
+  /^(full( analyze)?|\(( (full|analyze|verbose)( true| false| on| off)?( ,)?)+ \))$/;
+
 function vacuumOptions(tokens: DdlTokens): Node[] {
-  if (!tokens.isSymbol('(')) {
-    const full = flags(tokens, 'full');
-    tokens.skipUnchecked('freeze');
-    tokens.skipUnchecked('verbose');
-    return [...full, ...flags(tokens, 'analyze')];
-  }
-  const option = (): Node => {
-    if (!tokens.isWord('full', 'analyze', 'verbose')) tokens.isChecked = false;
-    const defname = tokens.expectName('an option').value;
-    const isSet = tokens.isWord('true', 'false', 'on', 'off');
-    const sval = (isSet ? tokens.take() : tokens.skipUntil().at(-1))?.value;
-    return { DefElem: { defname, ...(sval !== undefined && { arg: { String: { sval } } }) } };
-  };
-  return tokens.parenthesized(() => tokens.list(option));
+  const options = tokens.isSymbol('(')
+    ? tokens.utilityOptions('full', 'freeze', 'verbose', 'analyze')
+    : flags(tokens, 'full', 'freeze', 'verbose', 'analyze');
+  const words = tokens.all.slice(1, tokens.all.indexOf(tokens.next)).map(({ text }) => text);
+  const written = words.join(' ').toLowerCase();
+  if (/\bfull\b/.test(written)) tokens.isChecked &&= FULL_OPTIONS.test(written);
+  return options;
+}
+
+/** After COPY. Only COPY FROM STDIN is read. */
+function copy(tokens: DdlTokens): Node {
+  const relation = tokens.relation();
+  if (tokens.isSymbol('(')) tokens.columns();
+  if (!tokens.skipWords('from', 'stdin')) tokens.refuse('expected FROM STDIN');
+  tokens.skipWords('with');
+  const options = tokens.isSymbol('(') ? tokens.utilityOptions('freeze', 'null', 'default') : [];
+  return { CopyStmt: { relation, is_from: true, options } };
 }
 
 /** Those of `words` that come next, in this order, as options. */
