@@ -265,6 +265,19 @@ export function* dropIndex(runner: CommandRunner, step: DropIndex): Running {
   yield* writeCatalog(runner, 'column', table);
 }
 
+/** Drops the indexes that any script has built on a column. The schema's have their own steps. */
+export function* dropAddedIndexes(runner: CommandRunner, table: number, column: string): Running {
+  const { database, tables } = runner.server.storage;
+  const { indexes } = tables[table]!.definition;
+  const isOnColumn = (part: IndexPart) =>
+    part.table === table && indexes[part.number]?.addedOn?.includes(column) === true;
+  for (const [name, record] of [...database.alteredIndexes]) {
+    if (!record?.parts.some((part) => part.method === 'btree' && isOnColumn(part))) continue;
+    const index = { name, inSchema: null };
+    yield* dropIndex(runner, { kind: 'drop index', index, concurrently: false, ifExists: true });
+  }
+}
+
 /** Commits a change of an index's state, and waits for all transactions that use its table. */
 function* waitForReaders(runner: CommandRunner, table: number): Running {
   yield* writeCatalog(runner, 'attribute', table);

@@ -11,7 +11,14 @@ import { changePartition } from '../partitioning/definition.ts';
 import { errorOf } from '../protocol/messages.ts';
 import { ERRORS, type ErrorResponse, type Statement } from '../protocol/statement.ts';
 import { resolveDependents } from './dependents.ts';
-import { commitUnlessInBlock, createIndex, dropIndex, reindex, renameIndex } from './indexes.ts';
+import {
+  commitUnlessInBlock,
+  createIndex,
+  dropAddedIndexes,
+  dropIndex,
+  reindex,
+  renameIndex,
+} from './indexes.ts';
 import { lockTable } from './locks.ts';
 import { moveTable, rewriteTable, truncateTable } from './rewrite.ts';
 import type { CommandStep, Scan } from './steps.ts';
@@ -79,6 +86,8 @@ function* runStep(runner: PartsExecutor, statement: Statement, step: CommandStep
     case 'catalog':
       return yield* writeCatalog(runner, step.change, step.table);
     case 'columns': {
+      const { adds, drops } = step.change;
+      if (adds === null && drops !== null) yield* dropAddedIndexes(runner, step.table, drops);
       const { columns } = server.storage.tables[step.table]!;
       const { history } = server.storage.database;
       history.changeColumn(runner, step.table, step.change);

@@ -12,13 +12,14 @@ const postgres = planningServer();
 const answers = new Map();
 const measured = new Map();
 
-async function load(workload, servers = {}, postgresql = { autovacuum: 'off' }) {
+async function load(workload, servers = {}, postgresql = { autovacuum: 'off' }, more = {}) {
   const text = JSON.stringify({
     duration: '4s',
     warmup: '2s',
     postgresql: { shared_buffers: '64MB', ...postgresql },
     servers: { main: {}, ...servers },
     workload,
+    ...more,
   });
   const requests = [];
   loadScenario(text, { plans: (request) => void requests.push(request) });
@@ -101,6 +102,34 @@ describe('indexes', () => {
     ],
   ])('the indexes of a dropped column go with it: %s %s', async (before, migrate, after) => {
     expectAlike(await measure(workload(before, migrate)), await measure(workload(after, NOTHING)));
+  });
+
+  test('a column takes with it the index that another script has built', async () => {
+    const own = workload(BARE, 'CREATE INDEX ON items (owner, note);');
+    const transactions = { ...own.transactions, drop: 'ALTER TABLE items DROP COLUMN note;' };
+    const clients = { ...own.clients, later: once('drop', '1s') };
+    expectAlike(
+      await measure({ ...own, transactions, clients }),
+      await measure(workload(BARE, NOTHING)),
+    );
+  });
+
+  test.each([
+    [SELECT, 'simple'],
+    [SELECT, 'prepared'],
+    ['\\set o random(1, 10000)\nUPDATE items SET shelf = 1 WHERE owner = :o;', 'simple'],
+  ])('the tasks of a sharded statement change their plans: %s, %s', async (query, protocol) => {
+    const citus = { coordinator: 'main', workers: ['w1', 'w2'], shard_count: 4 };
+    const distribute = { owners: 'reference', items: 'id' };
+    const run = async (schema, migrate) => {
+      const own = { ...workload(schema, migrate, { protocol }, query), distribute };
+      const settings = { autovacuum: 'off', max_prepared_transactions: 20 };
+      return await measure(own, { w1: {}, w2: {} }, settings, { citus });
+    };
+    const [scan, search] = [await run('', NOTHING), await run(INDEX, NOTHING)];
+    expect(scan.buffers).toBeGreaterThan(3 * search.buffers);
+    expectAlike(await run('', INDEX), search);
+    expectAlike(await run(INDEX, 'DROP INDEX by_owner;'), scan);
   });
 
   test('writes stop maintaining the index of a dropped column', async () => {

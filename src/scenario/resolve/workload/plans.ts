@@ -249,15 +249,16 @@ function changesOf(
     .flatMap(({ parsed }) => (parsed.ok ? parsed.program.commands : []))
     .flatMap((command) => (command.kind === 'statement' ? command.origin.sql : []));
   const statements = indexChanges(texts, schema);
-  const analyses = [...statistics].flatMap(([table, { beliefs }]) =>
-    beliefs === undefined ? [] : [[table, beliefs.map(columnsFacts)] as const],
+  const beliefs = [...statistics].flatMap(([table, { beliefs: own }]) =>
+    own === undefined ? [] : [[table, own.map(columnsFacts)] as const],
   );
+  if (layout !== undefined && beliefs.length > 0) {
+    const why = 'is sharded, so analyze_finds is ignored: plans do not change after ANALYZE';
+    findings.warning('approximated-sql', ['workload'], why, { atKey: true });
+  }
+  const analyses = layout === undefined ? beliefs : [];
   if (statements.length + analyses.length === 0) return {};
-  if (layout === undefined)
-    return { changes: { statements, analyses: Object.fromEntries(analyses) } };
-  const why = 'is sharded, so its statements keep their plans when indexes or statistics change';
-  findings.warning('approximated-sql', ['workload'], why, { atKey: true });
-  return {};
+  return { changes: { statements, analyses: Object.fromEntries(analyses) } };
 }
 
 function shardsOf({ shardCount, distribute, key }: DataLayout) {

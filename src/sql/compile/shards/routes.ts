@@ -1,5 +1,6 @@
 /** Gives statements their routes, and builds the statement that one shard runs. */
 import { changedKeys } from '../../../caching/keys.ts';
+import type { StatementPlanning } from '../../../postgres/executor/plan-cache.ts';
 import { changes, PLAIN } from '../../../postgres/executor/statement-rows.ts';
 import type { ShardRoute, ShardTask } from '../../../postgres/protocol/shard-route.ts';
 import type { Keys, Statement, WholeKeys } from '../../../postgres/protocol/statement.ts';
@@ -102,13 +103,11 @@ function keysIn(
 
 /** Limits sequential scans and new rows to one shard's. Index scans are limited when filled in. */
 function sliced(statement: Statement, shares: Shares, task: ShardTask): Statement {
-  const { details, relation, verb, planning } = statement;
+  const { details, relation, verb } = statement;
   const share = shares[relation?.index ?? -1];
-  if (details === null || share === undefined) return statement;
-  const custom = planning?.custom;
-  const own = custom
-    ? { ...statement, planning: { ...planning, custom: () => slicedIf(custom(), shares, task) } }
-    : statement;
+  if (share === undefined) return statement;
+  const own = withSlicedPlans(statement, shares, task);
+  if (details === null) return own;
   const { rows, access } = details;
   if (rows === 'parts') {
     const parts = details.parts.map((part) => sliced(part, shares, task));
@@ -132,6 +131,19 @@ function sliced(statement: Statement, shares: Shares, task: ShardTask): Statemen
     task.values?.length || Math.ceil(rows.list.length / share.shards),
   );
   return { ...own, details: { ...details, rows: { kind: 'list', list } } };
+}
+
+/** Restricts to the task the other plans that a server may choose: custom ones and later ones. */
+function withSlicedPlans(statement: Statement, shares: Shares, task: ShardTask): Statement {
+  const { planning } = statement;
+  if (!planning?.custom && !planning?.replan) return statement;
+  const { custom, replan } = planning;
+  const own: StatementPlanning = {
+    ...planning,
+    custom: custom && (() => slicedIf(custom(), shares, task)),
+    ...(replan && { replan: (server) => slicedIf(replan(server), shares, task) }),
+  };
+  return { ...statement, planning: own };
 }
 
 function slicedIf(statement: Statement | undefined, shares: Shares, task: ShardTask) {
