@@ -132,6 +132,20 @@ describe('indexes', () => {
     expectAlike(await run(INDEX, 'DROP INDEX by_owner;'), scan);
   });
 
+  test('plans change on the shards of an application', async () => {
+    const shards = { key: 'id', servers: ['main', 'other'], by: 'hash' };
+    const run = (schema, migrate) => {
+      const own = workload(schema, migrate, { connect: undefined });
+      own.clients.release.connect = undefined;
+      const distribute = { owners: 'reference', items: 'id' };
+      return measure({ ...own, distribute }, { other: {} }, undefined, { shards });
+    };
+    const [scan, search] = [await run('', NOTHING), await run(INDEX, NOTHING)];
+    expect(scan.buffers).toBeGreaterThan(3 * search.buffers);
+    expectAlike(await run('', INDEX), search);
+    expectAlike(await run(INDEX, 'DROP INDEX by_owner;'), scan);
+  });
+
   test('writes stop maintaining the index of a dropped column', async () => {
     const insert = 'INSERT INTO items (shelf) VALUES (1);';
     const buffers = async (schema, migrate) =>
