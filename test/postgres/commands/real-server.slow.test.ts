@@ -169,6 +169,7 @@ const COMMANDS = [
   ...['DROP TABLE sales_1', 'DROP TABLE sales_rest', 'DROP TABLE days_2 CASCADE'],
   ...['CREATE INDEX ON sales (kind)', 'CREATE INDEX ON ONLY sales (kind)', 'DROP INDEX by_n'],
   ...['TRUNCATE sales', 'TRUNCATE sales_1', 'TRUNCATE days CASCADE', 'ANALYZE sales_1'],
+  'ANALYZE sales',
   ...['LOCK sales', 'LOCK ONLY sales', 'CREATE VIEW v AS SELECT * FROM sales'],
   'CREATE TRIGGER t BEFORE UPDATE ON sales FOR EACH ROW EXECUTE FUNCTION pass()',
   'CREATE TRIGGER t BEFORE UPDATE ON sales EXECUTE FUNCTION pass()',

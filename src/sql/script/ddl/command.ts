@@ -8,7 +8,7 @@ import type { Token, Tokens } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import { PLAIN, type Template } from '../template.ts';
 import type { SchemaTable, ScriptSchema } from './schema.ts';
-import { pathOf } from './trees.ts';
+import { nameIn, pathOf } from './trees.ts';
 
 export class DdlCommand {
   /** The statement's tokens, which only locate errors and warnings. */
@@ -43,9 +43,7 @@ export class DdlCommand {
 
   /** A name, located in the statement. Its value has its schema unless that is `public`. */
   name(path: string | readonly string[]): Token {
-    const parts = [path].flat().slice(-2);
-    const value = parts.length > 1 && parts[0] === 'public' ? parts[1]! : parts.join('.');
-    return { ...this.at(parts.at(-1)!), value };
+    return nameIn(this.tokens, path);
   }
 
   /** Looks up `[ONLY] name`. With `ifExists`, an unknown table has no locks or rows. */

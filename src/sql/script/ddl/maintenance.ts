@@ -18,10 +18,10 @@ import type { DdlCommand } from './command.ts';
 import { inSchemaOf, type SchemaTable } from './schema.ts';
 import { isOn } from './trees.ts';
 
-/** The tables with rows that VACUUM or ANALYZE processes. */
-function leavesOf(command: DdlCommand, { rels }: VacuumStmt): Target[] {
+/** The tables that VACUUM or ANALYZE processes. */
+function tablesOf(command: DdlCommand, { rels }: VacuumStmt): readonly SchemaTable[] {
   const named = findNodes(rels, 'VacuumRelation').map(({ relation }) => command.table(relation));
-  return (named.length > 0 ? named : command.allTables()).flatMap(({ leaves }) => leaves);
+  return named.length > 0 ? named : command.allTables();
 }
 
 /** Adds a step that runs under its own lock and, outside a block, in its own transaction. */
@@ -34,7 +34,7 @@ function addSeparately(command: DdlCommand, mode: LockMode, step: CommandStep & 
 export function vacuumFull(command: DdlCommand, statement: VacuumStmt): void {
   command.verb = 'vacuum';
   command.outsideBlock = 'VACUUM';
-  for (const leaf of leavesOf(command, statement)) {
+  for (const leaf of tablesOf(command, statement).flatMap(({ leaves }) => leaves)) {
     addSeparately(command, ACCESS_EXCLUSIVE, { kind: 'rewrite', how: 'compact', ...leaf });
     if (!isOn(statement.options, 'analyze')) continue;
     addSeparately(command, SHARE_UPDATE_EXCLUSIVE, { kind: 'analyze', ...leaf });
@@ -44,8 +44,17 @@ export function vacuumFull(command: DdlCommand, statement: VacuumStmt): void {
 export function analyze(command: DdlCommand, statement: VacuumStmt): void {
   const { tokens, start: place } = command;
   command.verb = 'vacuum';
-  for (const leaf of leavesOf(command, statement)) {
-    addSeparately(command, SHARE_UPDATE_EXCLUSIVE, { kind: 'analyze', ...leaf });
+  for (const { locks, leaves } of tablesOf(command, statement)) {
+    // A partitioned table is analyzed before its partitions (vacuum.c: expand_vacuum_rel).
+    for (const parent of locks.filter(
+      ({ table }) => !leaves.some((leaf) => leaf.table === table),
+    )) {
+      if (command.steps.length > 0) command.steps.push({ kind: 'commit' });
+      command.lock({ locks: [parent] }, SHARE_UPDATE_EXCLUSIVE);
+    }
+    for (const leaf of leaves) {
+      addSeparately(command, SHARE_UPDATE_EXCLUSIVE, { kind: 'analyze', ...leaf });
+    }
   }
   if (isOn(statement.options, 'skip_locked')) tokens.warn(place, 'ignores SKIP_LOCKED');
 }
