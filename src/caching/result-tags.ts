@@ -51,8 +51,14 @@ export function readsOf(statement: Statement): TableAccess[] {
   return [{ relation, keys: changedKeys(statement) }];
 }
 
-/** Returns the rows that a statement changes. An insert of a generated key has no `keys`. */
+/** Returns the rows that a statement changes, and the tables that its routines may change. */
 export function writesOf(statement: Statement): TableAccess[] {
+  const inRoutines = statement.details?.routines?.writtenRelations() ?? [];
+  return [...ownWritesOf(statement), ...inRoutines.map((relation) => ({ relation, keys: null }))];
+}
+
+/** Returns the rows that a statement itself changes. An insert of a generated key has no `keys`. */
+function ownWritesOf(statement: Statement): TableAccess[] {
   const { relation, verb, key, details } = statement;
   if (details?.plan) {
     const changed = details.plan.locks.filter(({ mode }) => mode === 'row exclusive');

@@ -11,7 +11,14 @@
 import { SLICE } from '../commands/copy.ts';
 import type { Backend } from '../protocol/backend.ts';
 import { refusalOf } from '../protocol/refusal.ts';
-import type { ErrorResponse, Statement, StatementDetails, Verb } from '../protocol/statement.ts';
+import type {
+  ErrorResponse,
+  Relation,
+  Statement,
+  StatementDetails,
+  Verb,
+} from '../protocol/statement.ts';
+import { STORED_ROUTINES } from '../storage/schema-history.ts';
 import { brokenUse, type ColumnUse } from './column-checks.ts';
 import { meetsRow } from './conflicts.ts';
 import type { Executor } from './executor.ts';
@@ -28,6 +35,8 @@ export interface StatementRoutines {
   after(runner: RoutineRunner): Running;
   /** The row-level triggers for changing a row (numbered from 0); null if there are none. */
   triggersOf(relation: number, verb: Verb, row: number): RowTriggers | null;
+  /** The tables that the routines may change, whichever branches they take. */
+  writtenRelations(): readonly Relation[];
 }
 
 export interface RowTriggers {
@@ -102,10 +111,15 @@ export class RoutineRunner {
     return executor.begin(statement) ? null : yield* executor.finish(statement);
   }
 
-  /** The error for the first use that DDL has broken. `uses` is not called before any DDL. */
-  checkColumns(uses: () => readonly ColumnUse[]): ErrorResponse | null {
+  /**
+   * The error for the first use that DDL has broken. `uses` is not called before any DDL. Stored
+   * routines are not checked once a script has redefined one, because its new body is not known.
+   */
+  checkColumns(uses: () => readonly ColumnUse[], isStored: boolean): ErrorResponse | null {
     const { executor } = this;
-    if (executor.server.storage.database.history.columns.size === 0) return null;
+    const { history } = executor.server.storage.database;
+    if (history.columns.size === 0) return null;
+    if (isStored && history.stateOf(executor, STORED_ROUTINES) !== 'original') return null;
     for (const use of uses()) {
       const error = brokenUse(executor, use);
       if (error !== null) return error;

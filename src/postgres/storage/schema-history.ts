@@ -125,3 +125,6 @@ export function hasCommit(server: Server, { branch, lsn, cuts }: CommitPosition)
   const end = server.inRecovery ? server.replayPosition() : Number.POSITIVE_INFINITY;
   return contains(server.wal.branch, end, branch, lsn) && !wasCut(branch, lsn, cuts);
 }
+
+/** The object that stands for all functions and triggers; a script that changes one replaces it. */
+export const STORED_ROUTINES = 'routines';

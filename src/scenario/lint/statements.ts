@@ -84,7 +84,8 @@ function unbroken(
       ...naming(drops, false).map(
         (routine) =>
           `if ${routine} uses that column, its calls fail in Postgres, but here only if a ` +
-          'simulated statement or a field of NEW or OLD names it',
+          'simulated statement or a field of NEW or OLD names it, and no script has changed ' +
+          'a function or a trigger',
       ),
     ].map((why) => `changes the column ${drops}; ${why}`);
   });

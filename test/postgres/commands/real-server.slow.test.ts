@@ -305,6 +305,8 @@ const HISTORY = [
   ...['DROP TABLE days_1', 'ALTER TABLE days DROP CONSTRAINT days_pkey'],
   ...['DROP VIEW short_names', 'SELECT * FROM short_names', 'DROP VIEW short_names'],
   ...['CREATE VIEW short_names AS SELECT city FROM names', 'SELECT * FROM short_names'],
+  ...['ALTER VIEW short_names RENAME TO brief', 'SELECT * FROM short_names'],
+  ...['ALTER VIEW brief RENAME TO short_names', 'SELECT * FROM short_names'],
   ...alter('towns', ['RENAME city TO town', 'DROP town']),
   ...['SELECT * FROM names', 'SELECT * FROM cities', 'ALTER TABLE towns DROP town CASCADE'],
   ...['SELECT * FROM names', 'SELECT * FROM short_names', 'SELECT * FROM cities'],
@@ -319,6 +321,8 @@ const HISTORY = [
   ...['INSERT INTO notes (id) VALUES (1)', 'ALTER TABLE notes DROP b'],
   ...['INSERT INTO notes (id) VALUES (1)', 'DROP TABLE items', 'ALTER TABLE logs DROP code'],
   ...['DROP TABLE shops', 'ALTER TABLE notes RENAME id TO k', 'DELETE FROM notes'],
+  ...['INSERT INTO notes (c) VALUES (1)', 'DROP TRIGGER stamping ON notes'],
+  'INSERT INTO notes (c) VALUES (1)',
 ];
 
 test('migrations are rejected, or break views and routines, as on a real server', async () => {

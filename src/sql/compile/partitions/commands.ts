@@ -125,9 +125,25 @@ export function commandTemplate(text: CommandText, world: PlannedWorld): Templat
   const table = tableNamed(text.table, world);
   const { relation } = plannedTable(text.table, world);
   const parent = tableNamed(text.parent, world);
+  checkBoundForm(text, parent);
   const command = commandOf(text, table, parent, world);
   const details = { ...PLAIN, command };
   return { verb: 'alter', relation, rows: { kind: 'none' }, details };
+}
+
+/** How a bound begins under each strategy of partitioning. */
+const BOUND_FORMS: Readonly<Record<string, string>> = {
+  RANGE: 'FOR VALUES FROM',
+  LIST: 'FOR VALUES IN',
+  HASH: 'FOR VALUES WITH',
+};
+
+/** Rejects a bound of another strategy (parse_utilcmd.c: transformPartitionBound). */
+function checkBoundForm({ bound, table }: CommandText, { partitionKey }: CatalogTable): void {
+  const [strategy = ''] = partitionKey?.split(' ') ?? [];
+  const form = BOUND_FORMS[strategy];
+  if (bound === null || bound === 'DEFAULT' || form === undefined || bound.startsWith(form)) return;
+  throw new Refusal(table, `has an invalid bound for a ${strategy} partition; write ${form}`);
 }
 
 /** Looks up a table that stores rows. */

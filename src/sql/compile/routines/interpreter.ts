@@ -7,7 +7,12 @@ import type {
   Running,
   StatementRoutines,
 } from '../../../postgres/executor/routines.ts';
-import { ERRORS, type ErrorResponse, type Verb } from '../../../postgres/protocol/statement.ts';
+import {
+  ERRORS,
+  type ErrorResponse,
+  type Relation,
+  type Verb,
+} from '../../../postgres/protocol/statement.ts';
 import type { PlannedTable } from '../tables/planned-tables.ts';
 import type { RoutineLibrary } from './library.ts';
 import type { Effects, RoutineStep, RowTriggerSet, Term } from './model.ts';
@@ -62,6 +67,10 @@ export class StatementExecution implements StatementRoutines {
       (each) => each.verb === verb && library.relationsOf(each).has(relation),
     );
     return set === undefined ? null : new RowEvent(this, set, library.world.tables[relation]!, row);
+  }
+
+  writtenRelations(): readonly Relation[] {
+    return this.library.writtenBy(this.effects);
   }
 
   *run(steps: readonly RoutineStep[], frame: Frame, runner: RoutineRunner): Steps {
@@ -132,10 +141,8 @@ export class StatementExecution implements StatementRoutines {
     const statement = step.kind === 'statement' ? library.statements[step.statement]! : null;
     const isOfDoBlock = statement?.planned.origin.at.kind === 'statement';
     if (this.depth === 0 && !isOfDoBlock) return null;
-    return runner.checkColumns(() => [
-      ...fieldUses(library, step, frame),
-      ...(statement?.columns() ?? []),
-    ]);
+    const uses = () => [...fieldUses(library, step, frame), ...(statement?.columns() ?? [])];
+    return runner.checkColumns(uses, !isOfDoBlock);
   }
 
   private *builtin(name: string, cells: readonly Cell[], runner: RoutineRunner): Running {

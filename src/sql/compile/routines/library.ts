@@ -2,7 +2,11 @@
 import type { Random } from '../../../kernel/index.ts';
 import type { ColumnUse } from '../../../postgres/executor/column-checks.ts';
 import { changes } from '../../../postgres/executor/statement-rows.ts';
-import type { Statement, StatementDetails } from '../../../postgres/protocol/statement.ts';
+import type {
+  Relation,
+  Statement,
+  StatementDetails,
+} from '../../../postgres/protocol/statement.ts';
 import { useOf } from '../../script/column-uses.ts';
 import type { Schema } from '../../script/ddl/schema.ts';
 import { lex, Tokens } from '../../script/lexer.ts';
@@ -44,6 +48,7 @@ export class RoutineLibrary {
   private readonly updates = new Map<string, Partial<StatementDetails>>();
   private readonly columns = new Map<string, ReturnType<PlannedTable['valueOf']>>();
   private readonly rowUses = new Map<PlannedTable, ColumnUse>();
+  private readonly written = new Map<Effects, readonly Relation[]>();
   private readonly locks = new Map<string, Template>();
 
   constructor(
@@ -122,6 +127,15 @@ export class RoutineLibrary {
       const isListed = ({ catalog }: PlannedTable) =>
         set.tables.some(({ schema, name }) => schema === catalog.schema && name === catalog.name);
       return new Set(this.world.tables.filter(isListed).map(({ relation }) => relation.index));
+    });
+  }
+
+  /** The tables that a statement's routines may change, through any depth of calls. */
+  writtenBy(effects: Effects): readonly Relation[] {
+    return remembered(this.written, effects, () => {
+      const templates = this.reachedFrom(effects).flatMap(({ template }) => template ?? []);
+      const writes = templates.filter(({ verb }) => changes(verb));
+      return [...new Set(writes.flatMap(({ relation }) => relation ?? []))];
     });
   }
 

@@ -49,6 +49,7 @@ function addAction(alteration: Alteration, action: AlterTableCmd): void {
   if (WEAKEST.test(subtype)) return;
   if (SWITCHES.test(subtype)) {
     alteration.needs(subtype.includes('Trig') ? SHARE_ROW_EXCLUSIVE : ACCESS_EXCLUSIVE);
+    if (subtype.startsWith('AT_DisableTrig')) command.redefineRoutine();
     tokens.warn(command.at('enable', 'disable', 'force', 'no', 'replica'), ONLY_LOCKS);
   } else if (subtype === 'AT_AddConstraint') addConstraint(alteration, nodeAs(def, 'Constraint')!);
   else if (subtype === 'AT_ValidateConstraint') validateConstraint(alteration, command.name(name));

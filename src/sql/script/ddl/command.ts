@@ -3,6 +3,7 @@ import type { CommandStep, IndexName } from '../../../postgres/commands/steps.ts
 import type { LockMode } from '../../../postgres/locking/lock-modes.ts';
 import type { CatalogChange } from '../../../postgres/partitioning/catalog-pages.ts';
 import type { Verb } from '../../../postgres/protocol/statement.ts';
+import { STORED_ROUTINES } from '../../../postgres/storage/schema-history.ts';
 import { findNodes, type Node, type RangeVar } from '../../parse/tree.ts';
 import type { Token, Tokens } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
@@ -96,6 +97,11 @@ export class DdlCommand {
 
   lock({ locks }: Pick<SchemaTable, 'locks'>, mode: LockMode, nowait = false): void {
     for (const target of locks) this.steps.push({ kind: 'lock', mode, nowait, ...target });
+  }
+
+  /** Records that a function or a trigger no longer runs as the schema defines it. */
+  redefineRoutine(): void {
+    this.steps.push({ kind: 'object', object: STORED_ROUTINES, exists: true });
   }
 
   /** Locks a table without its partitions. */

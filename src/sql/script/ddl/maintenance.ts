@@ -9,19 +9,38 @@ import {
 import {
   type ClusterStmt,
   findNodes,
+  namesOf,
   type RefreshMatViewStmt,
   type TruncateStmt,
   type VacuumStmt,
 } from '../../parse/tree.ts';
+import type { Tokens } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import type { DdlCommand } from './command.ts';
 import { inSchemaOf, type SchemaTable } from './schema.ts';
-import { isOn } from './trees.ts';
+import { isOn, nameIn, optionOf } from './trees.ts';
 
 /** The tables that VACUUM or ANALYZE processes. */
 function tablesOf(command: DdlCommand, { rels }: VacuumStmt): readonly SchemaTable[] {
   const named = findNodes(rels, 'VacuumRelation').map(({ relation }) => command.table(relation));
   return named.length > 0 ? named : command.allTables();
+}
+
+const BOOLEAN_OPTIONS =
+  /^(full|freeze|analyze|verbose|truncate|skip_locked|disable_page_skipping|process_\w+)$/;
+const BOOLEANS = ['', 'true', 'false', 'on', 'off', '0', '1'];
+
+/** Rejects the options that Postgres's parser accepts and vacuum.c: ExecVacuum does not. */
+export function checkVacuumOptions(tokens: Tokens, statement: VacuumStmt): void {
+  const { options, rels, is_vacuumcmd: isVacuum } = statement;
+  for (const { defname = '' } of findNodes(options, 'DefElem')) {
+    const value = optionOf(options, defname)!.toLowerCase();
+    if (!BOOLEAN_OPTIONS.test(defname) || BOOLEANS.includes(value)) continue;
+    throw new Refusal(nameIn(tokens, defname), 'requires a Boolean value; write true or false');
+  }
+  const [column] = findNodes(rels, 'VacuumRelation').flatMap((each) => namesOf(each.va_cols));
+  if (column === undefined || !isVacuum || isOn(options, 'analyze')) return;
+  throw new Refusal(nameIn(tokens, column), 'is in a column list without ANALYZE; add ANALYZE');
 }
 
 /** Adds a step that runs under its own lock and, outside a block, in its own transaction. */

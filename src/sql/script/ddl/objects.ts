@@ -16,6 +16,7 @@ import {
   type Node,
   nodeAs,
   type RangeVar,
+  type RenameStmt,
   type ViewStmt,
 } from '../../parse/tree.ts';
 import { Refusal } from '../problem.ts';
@@ -33,6 +34,8 @@ const OTHERS = [
   ...['view', 'function', 'procedure', 'aggregate', 'type', 'domain', 'sequence', 'schema'],
   ...['extension', 'collation', 'role', 'user', 'statistics'],
 ];
+
+const ROUTINES = ['function', 'procedure', 'trigger'];
 
 const OBJECTS = ['table', 'index', 'materialized view', ...OF_TABLES, ...OTHERS].map((word) =>
   word.toUpperCase(),
@@ -53,10 +56,13 @@ export function otherObject(command: DdlCommand, tree: Node, type: string | unde
   } else if (OTHERS.includes(kind.value) || kindOf(tree) === 'AlterDefaultPrivilegesStmt') {
     if ('ViewStmt' in tree) createView(command, tree.ViewStmt);
     if ('DropStmt' in tree && type === 'OBJECT_VIEW') dropViews(command, tree.DropStmt);
-    else if (command.start.value !== 'create' || replaces) {
+    else if ('RenameStmt' in tree && tree.RenameStmt.renameType === 'OBJECT_VIEW') {
+      renameView(command, tree.RenameStmt);
+    } else if (command.start.value !== 'create' || replaces) {
       tokens.warn(kind, 'only writes catalog rows; queries that use it neither wait nor change');
     }
   } else throw new Refusal(kind, `is not supported; supported: ${OBJECTS.join(', ')}`, OBJECTS);
+  if (ROUTINES.includes(kind.value) && (replaces || 'DropStmt' in tree)) command.redefineRoutine();
   command.catalog('default');
 }
 
@@ -73,6 +79,22 @@ function createView(command: DdlCommand, { view, query }: ViewStmt): void {
   command.schema.newViews.set(nameOf(view), findNodes(query, 'RangeVar').map(nameOf));
   if (!command.schema.base.views?.some(({ name }) => name === nameOf(view))) return;
   command.steps.push({ kind: 'object', object: viewObject(nameOf(view)), exists: true });
+}
+
+/** The old name is gone, and queries on the new name are answered as the schema defines it. */
+function renameView(command: DdlCommand, statement: RenameStmt): void {
+  const { schema, steps, tokens } = command;
+  const path = pathOf(statement.relation!);
+  const from = command.name(path);
+  const to = command.name([...path.slice(0, -1), statement.newname!]).value;
+  const original = schema.base.views?.find(({ name }) => name === from.value);
+  const reads = schema.newViews.get(from.value) ?? original?.uses.map(({ relation }) => relation);
+  schema.newViews.delete(from.value);
+  schema.newViews.set(to, reads ?? []);
+  const required = original !== undefined && !statement.missing_ok;
+  steps.push({ kind: 'object', object: viewObject(from.value), exists: false, required });
+  steps.push({ kind: 'object', object: viewObject(to), exists: true });
+  tokens.warn(from, 'no longer rejects changes of the tables that it reads once it is renamed');
 }
 
 function dropViews(command: DdlCommand, statement: DropStmt): void {

@@ -10,7 +10,7 @@ import type { Template } from '../template.ts';
 import { alterTable, moveToSchema, rename } from './alter-table.ts';
 import { DdlCommand } from './command.ts';
 import { alterIndex, createIndex, dropIndexes, reindex } from './indexes.ts';
-import { analyze, cluster, truncate, vacuumFull } from './maintenance.ts';
+import { analyze, checkVacuumOptions, cluster, truncate, vacuumFull } from './maintenance.ts';
 import { comment, createTable, createTableAs, dropTables, otherObject } from './objects.ts';
 import type { ScriptSchema } from './schema.ts';
 import { type SimpleTree, simpleTree } from './simple/statements.ts';
@@ -63,6 +63,7 @@ export function trySimpleTree(all: readonly Token[]): SimpleTree | null {
 export function compileDdl(command: DdlCommand, tree: Node): void {
   if ('VacuumStmt' in tree) {
     const statement = tree.VacuumStmt;
+    checkVacuumOptions(command.tokens, statement);
     if (!statement.is_vacuumcmd) analyze(command, statement);
     else if (isOn(statement.options, 'full')) vacuumFull(command, statement);
   } else if ('LockStmt' in tree) {

@@ -5,7 +5,8 @@
  */
 import type { VacuumOptions } from '../../../postgres/autovacuum/autovacuum.ts';
 import type { Relation } from '../../../postgres/protocol/statement.ts';
-import { findNodes, type Node, nodeAs } from '../../parse/tree.ts';
+import { findNodes, type Node, namesOf, nodeAs } from '../../parse/tree.ts';
+import { checkVacuumOptions } from '../ddl/maintenance.ts';
 import { isOn, nameIn, optionOf, pathOf } from '../ddl/trees.ts';
 import type { Token, Tokens } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
@@ -18,6 +19,8 @@ export interface VacuumText {
   readonly options: VacuumOptions;
   /** Empty means all tables. */
   readonly tables: readonly Token[];
+  /** The column list of each table. */
+  readonly columns: readonly (readonly Token[])[];
 }
 
 type Options = { -readonly [Name in keyof VacuumOptions]: VacuumOptions[Name] };
@@ -42,17 +45,20 @@ const OPTIONS: Readonly<Record<string, (options: Options, value: string, isOn: b
     },
     full: () => {},
     verbose: () => {},
+    skip_locked: () => {},
     parallel: () => {},
     process_toast: () => {},
     process_main: () => {},
   };
 
-const OFF = ['off', 'false', '0', 'no'];
+const OFF = ['off', 'false', '0'];
 
 /** Returns null unless the tree is that of a VACUUM without FULL. */
 export function readVacuum(tokens: Tokens, tree: Node | null): VacuumText | null {
   const statement = nodeAs(tree, 'VacuumStmt');
   if (!statement?.is_vacuumcmd || isOn(statement.options, 'full')) return null;
+  checkVacuumOptions(tokens, statement);
+  if (isOn(statement.options, 'skip_locked')) tokens.warn(tokens.all[0]!, 'ignores SKIP_LOCKED');
   const options: Options = {};
   for (const { defname = '' } of findNodes(statement.options, 'DefElem')) {
     if (!Object.hasOwn(OPTIONS, defname)) {
@@ -68,7 +74,10 @@ export function readVacuum(tokens: Tokens, tree: Node | null): VacuumText | null
   );
   const skipped = findNodes(statement.rels, 'VacuumRelation').some((each) => !each.relation!.inh);
   if (skipped) tokens.warn(nameIn(tokens, 'only'), 'is ignored: all partitions are vacuumed');
-  return { kind: 'vacuum', place: tokens.all[0]!, options, tables };
+  const columns = findNodes(statement.rels, 'VacuumRelation').map(({ va_cols: listed }) =>
+    namesOf(listed).map((name) => nameIn(tokens, name)),
+  );
+  return { kind: 'vacuum', place: tokens.all[0]!, options, tables, columns };
 }
 
 /** Compiles a VACUUM of `tables`. `first` is the relation of the first one. */

@@ -134,11 +134,11 @@ function vacuumOptions(tokens: DdlTokens): Node[] {
 /** After COPY. Only COPY FROM STDIN is read. */
 function copy(tokens: DdlTokens): Node {
   const relation = tokens.relation();
-  if (tokens.isSymbol('(')) tokens.columns();
+  const columns = tokens.isSymbol('(') && { attlist: tokens.columns() };
   if (!tokens.skipWords('from', 'stdin')) tokens.refuse('expected FROM STDIN');
   tokens.skipWords('with');
   const options = tokens.isSymbol('(') ? tokens.utilityOptions('freeze', 'null', 'default') : [];
-  return { CopyStmt: { relation, is_from: true, options } };
+  return { CopyStmt: { relation, ...columns, is_from: true, options } };
 }
 
 /** Those of `words` that come next, in this order, as options. */
