@@ -12,7 +12,7 @@ lesson: |
     those commits, including the ones after the network heals.
   - Manual failover: 5 min. The pager fires after one minute, and the partition heals before the
     engineer can act, so there is never a second primary. If the host had died, the outage would be
-    14 min (`nobody-but-a-human`).
+    14 min (`manual-failover`).
 seed: 14
 duration: 7min
 warmup: 10s

@@ -10,7 +10,7 @@ lesson: |
   is 2 s behind, its delay limit, it no longer waits for any query.
 
   pg_stat_database_conflicts has a column for each class except the dropped database, whose counters
-  are dropped with it. `bloat-anchor` shows what feedback costs the primary.
+  are dropped with it. `feedback-bloat` shows what feedback costs the primary.
 
   The class missing here is `bufferpin`. Replay waits for any session that has pinned a page that it
   must clean up, but a scan releases a page within microseconds. It takes an open cursor: see

@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { parse } from 'yaml';
 import { type Entry, type Listing, sentence } from '../report/reference/listing.ts';
 import { bundledScenarios } from './files.ts';
+import { aliasesOf } from './scenario-aliases.ts';
 
 /** The scenarios that a new user should run first. */
 export const FIRST_SCENARIOS: readonly string[] = [
@@ -37,7 +38,7 @@ export function scenarioListing(folder: string): Listing {
     const entry = { name, values: [], description: valueIn(text, 'title') };
     topics.set(topic, [
       ...(topics.get(topic) ?? []),
-      { ...entry, keywords: blockIn(text, 'lesson') },
+      { ...entry, keywords: [topic, ...aliasesOf(name), blockIn(text, 'lesson')].join(' ') },
     ]);
   }
   const isFirst = ({ name }: Entry) => FIRST_SCENARIOS.includes(name);

@@ -5,6 +5,7 @@ import { isFile, isFolder, reasonOf } from '../platform/paths.ts';
 import { readStream } from '../platform/text-file.ts';
 import { nearest } from '../scenario/suggest.ts';
 import type { Source } from '../workers/model.ts';
+import { currentName } from './scenario-aliases.ts';
 
 const STANDARD_INPUT = 0;
 
@@ -13,7 +14,8 @@ export type Found = { ok: true; source: Source } | { ok: false; message: string 
 /** A scenario by its path (`-` is standard input) or by the name of a bundled one. */
 export function findScenario(name: string, folder: string): Found {
   const bundled = bundledScenarios(folder);
-  const path = name === '-' || isFile(name) ? name : bundled.get(name.replace(/\.ya?ml$/, ''));
+  const stem = currentName(name.replace(/\.ya?ml$/, ''));
+  const path = name === '-' || isFile(name) ? name : bundled.get(stem);
   if (path === undefined) return { ok: false, message: notFound(name, [...bundled.keys()]) };
   try {
     const text = whileBlocked(() => readStream(path === '-' ? STANDARD_INPUT : path));

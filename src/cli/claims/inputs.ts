@@ -7,6 +7,7 @@ import { isFile, isFolder, reasonOf } from '../../platform/paths.ts';
 import type { ListedClaim } from '../../report/claims.ts';
 import type { Source } from '../../workers/model.ts';
 import { bundledScenarios, findScenario } from '../files.ts';
+import { currentName } from '../scenario-aliases.ts';
 import type { Searchable } from './filter.ts';
 import { hashOf, readRecord } from './record.ts';
 
@@ -46,7 +47,8 @@ export function inputsFor(words: readonly string[], bundledFolder: string): Inpu
     if (!found.ok) errors.push(found.message);
     return found.ok ? [found.source] : [];
   };
-  if (paths.length === 0) return { inputs: bundledInputs(bundledFolder, read), terms, errors };
+  if (paths.length === 0)
+    return { inputs: bundledInputs(bundledFolder, read), terms: terms.map(currentName), errors };
   const sources = paths.flatMap((path) => {
     if (!isFolder(path)) return read(path);
     const files = yamlFilesIn(path, (error) => errors.push(error));

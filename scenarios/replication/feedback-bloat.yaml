@@ -1,4 +1,4 @@
-name: bloat-anchor
+name: feedback-bloat
 title: With hot_standby_feedback, one report on a standby keeps dead rows in every table
 lesson: |
   With feedback, the standby reports its oldest snapshot to the primary, and the primary keeps the

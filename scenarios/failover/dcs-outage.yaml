@@ -1,4 +1,4 @@
-name: store-outage
+name: dcs-outage
 title: Patroni demotes a healthy primary when the DCS is down, unless failsafe_mode is on
 lesson: |
   Patroni demotes a primary that cannot renew its leader key, even if it is healthy, because another

@@ -1,4 +1,4 @@
-name: lossy-line
+name: packet-loss
 title: A link that loses one packet in a thousand carries less than 1 MB per second
 lesson: |
   An application writes 2.5 MB of WAL per second, mostly full-page images, and the link to the west

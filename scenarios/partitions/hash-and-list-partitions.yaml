@@ -1,4 +1,4 @@
-name: hash-4
+name: hash-and-list-partitions
 title: Four hash partitions, and four list partitions by region
 lesson: |
   Hash partitioning spreads consecutive integers evenly, using Postgres's hash function rather than

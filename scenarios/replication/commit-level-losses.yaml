@@ -1,4 +1,4 @@
-name: gradient-table
+name: commit-level-losses
 title: The five levels of synchronous_commit, and what each loses when the primary fails
 lesson: |
   There is one primary and one synchronous standby 10 ms away. A power failure takes out the

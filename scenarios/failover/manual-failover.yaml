@@ -1,4 +1,4 @@
-name: nobody-but-a-human
+name: manual-failover
 title: A manual failover at 3 am takes as long as the on-call engineer needs
 lesson: |
   The primary's host dies at night, and there is no HA manager. Monitoring detects it at once and,

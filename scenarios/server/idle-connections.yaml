@@ -1,4 +1,4 @@
-name: idle-hundreds
+name: idle-connections
 title: Hundreds of idle connections in pg_stat_activity point to a missing pool
 lesson: |
   `SELECT state, count(*) FROM pg_stat_activity GROUP BY state` is the first query to run on a

@@ -1,4 +1,4 @@
-name: arpit-matrix
+name: durability-by-data
 title: Read frequency and tolerance of loss decide the commit level and where to read
 lesson: |
   One cluster holds four kinds of data. Data that must not be lost waits for the standby, and data

@@ -1,4 +1,4 @@
-name: lab-ryw
+name: lab-read-your-writes
 title: "Lab: make users read their own writes with a window of 5 s"
 lesson: |
   Each user edits a row now and then, and reads it back. The standby is half a second behind. After

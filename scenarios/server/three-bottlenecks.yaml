@@ -1,4 +1,4 @@
-name: three-axes
+name: three-bottlenecks
 title: 'Storage, WAL and connections: remove one bottleneck and the next appears'
 lesson: |
   A server can saturate along three axes: pages must be read from storage, commits must become
