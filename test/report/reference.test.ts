@@ -1,8 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { indexEntry, storedPages } from '../../bench/reference/folder.ts';
 import { prose, table } from '../../bench/reference/markdown.ts';
-import { REFERENCE_FOLDER, referencePages } from '../../bench/reference/pages.ts';
+import { referencePages } from '../../bench/reference/pages.ts';
 import { SETTING_DESCRIPTIONS } from '../../src/postgres/guc/setting-descriptions.ts';
 import { scenarioKeys } from '../../src/report/reference/scenario-keys.ts';
 import { describedSettings, scenarioJsonSchema } from '../../src/run/json-schema.ts';
@@ -44,12 +43,12 @@ describe('descriptions', () => {
 
 describe('docs/reference', () => {
   const pages = referencePages();
+  const written = storedPages('written');
 
   test('is up to date; if not, run `npm run docs`', () => {
-    expect(readdirSync(REFERENCE_FOLDER).sort()).toEqual([...pages.keys()].sort());
-    const stale = [...pages].filter(
-      ([file, text]) => readFileSync(join(REFERENCE_FOLDER, file), 'utf8') !== text,
-    );
+    const stored = storedPages('generated');
+    expect([...stored.keys()]).toEqual([...pages.keys()].sort());
+    const stale = [...pages].filter(([file, text]) => stored.get(file) !== text);
     expect(stale.map(([file]) => file)).toEqual([]);
   });
 
@@ -60,11 +59,21 @@ describe('docs/reference', () => {
       );
     const broken = [...pages].flatMap(([file, text]) =>
       [...text.matchAll(/\]\(([\w.-]*)(?:#([^)]*))?\)/g)].flatMap(([link, to, anchor]) => {
-        const target = pages.get(to || file);
+        const target = pages.get(to || file) ?? written.get(to);
         return target && (!anchor || anchors(target).includes(anchor)) ? [] : `${file}: ${link}`;
       }),
     );
     expect(broken).toEqual([]);
+  });
+
+  test('indexes a written page by its heading and first sentence', () => {
+    expect(indexEntry('a.md', '# Title\n\nAbout `a.b`\nand c. More.\n')).toEqual({
+      file: 'a.md',
+      title: 'Title',
+      summary: 'About `a.b` and c',
+    });
+    expect(() => indexEntry('a.md', '# Title\n\n## Section\n')).toThrow('a.md');
+    for (const file of written.keys()) expect(pages.get('README.md')).toContain(`](${file})`);
   });
 
   test('keeps text from being read as markup', () => {
