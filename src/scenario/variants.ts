@@ -25,7 +25,9 @@ import type { PipelineOptions } from './resolve/context.ts';
 export interface Run {
   /** `base`, the variant's name, or `path=value,...`. */
   readonly variant: string;
-  /** Names in the file of the sweep points that `--set` has turned into this one. */
+  /** The base's name for people, from `base.name`. Absent in other runs. */
+  readonly name?: string;
+  /** Other names that select this run: `name`, or the sweep points that `--set` turned into it. */
   readonly aliases?: readonly string[];
   readonly kind: 'base' | 'variant' | 'point';
   readonly title: string;
@@ -90,6 +92,10 @@ export function expandRuns(
     else problems.push(...result.problems);
   };
   for (const [name, variant] of Object.entries(variantsOf(document))) {
+    if (name === baseOf(document).name) {
+      const why = 'is also the name of a variant; rename one of them';
+      problems.push(new Locator(document).problem({ path: ['base', 'name'], why }));
+    }
     const make = (changes: RunChanges) =>
       variantRun(base, scenario, name, variant, changes, options);
     const { design } = variant;
@@ -130,6 +136,11 @@ interface VariantFile {
   readonly expect?: readonly string[];
 }
 
+function baseOf(document: ScenarioDocument): { readonly name?: string; readonly title?: string } {
+  const { base } = document.value;
+  return base ?? {};
+}
+
 function variantsOf(document: ScenarioDocument): Readonly<Record<string, VariantFile>> {
   const { variants } = document.value;
   return (variants ?? {}) as Record<string, VariantFile>;
@@ -137,17 +148,19 @@ function variantsOf(document: ScenarioDocument): Readonly<Record<string, Variant
 
 /** Returns the document without the sections that describe several runs. */
 function plainDocument(document: ScenarioDocument): ScenarioDocument {
-  const { variants, sweep, claims, ...value } = document.value;
+  const { base, variants, sweep, claims, ...value } = document.value;
   return { ...document, value };
 }
 
 function baseRun(made: Extract<Normalized, { ok: true }>, document: ScenarioDocument): Run {
   const { scenario, locate } = made;
-  const { title, observe, expect } = scenario;
+  const { observe, expect } = scenario;
+  const { name, title = scenario.title } = baseOf(document);
   const judged = { observe, expect, warnings: [], locate };
   const { value: values } = plainDocument({ ...document, value: made.values });
   return {
     variant: 'base',
+    ...(name !== undefined && { name, aliases: [name] }),
     kind: 'base',
     title,
     set: {},
@@ -200,7 +213,7 @@ function withOptions(
 }
 
 /** Sections that apply to all runs and cannot be overridden for one. */
-const FIXED = new Set(['name', 'variants', 'sweep', 'sweep_expect', 'claims', 'slo']);
+const FIXED = new Set(['name', 'base', 'variants', 'sweep', 'sweep_expect', 'claims', 'slo']);
 
 /** Applies one run's overrides. A sweep point may remove a value that is already absent. */
 function changed(

@@ -44,7 +44,7 @@ export function scenarioUnderTest(
 ): Hunt {
   const loaded = loadScenario(text, options);
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
-  const run = loaded.runs.find((each) => each.variant === variant);
+  const run = loaded.runs.find((each) => each.variant === variant || each.name === variant);
   if (!run) throw new Error(`the scenario has no variant ${variant}`);
   const findings = huntFindings(run.scenario);
   if (findings.length === 0) return new Hunt(run);

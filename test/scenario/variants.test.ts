@@ -233,3 +233,25 @@ describe('--set path=value', () => {
     expect(document.value).not.toHaveProperty('seed');
   });
 });
+
+describe('a named base', () => {
+  const named = (rest: string) => minimal(`base: {name: nvme, title: Local NVMe}\n${rest}`);
+
+  test('has its name and title, and remains `base` for programs and claims', () => {
+    const claim = 'claims: [{id: a, says: b, variant: nvme, expect: errors == 0}]';
+    const [base, other] = runsOf(named(`variants: {ebs: {}}\n${claim}`));
+    expect(base).toMatchObject({ variant: 'base', name: 'nvme', title: 'Local NVMe' });
+    expect(base!.aliases).toEqual(['nvme']);
+    expect(base!.scenario.claims[0]!.variant).toBeNull();
+    expect(other!.name).toBeUndefined();
+    expect(other!.values).not.toHaveProperty('base');
+  });
+
+  test.each([
+    ['variants: {nvme: {}}', 'is also the name of a variant'],
+    ['variants: {ebs: {set: {base.name: x}}}', 'cannot be changed per variant'],
+    ['expect: [variants.nvme.errors == 0]', 'base.errors'],
+  ])('rejects %s', (rest, message) => {
+    expect(JSON.stringify(problems(named(rest)))).toContain(message);
+  });
+});

@@ -214,7 +214,7 @@ export function chooseRun(
   scenario: LoadedScenario,
   wanted: string,
 ): { ok: true; run: number } | { ok: false; message: string } {
-  const names = scenario.runs.map((run) => run.variant);
+  const names = scenario.runs.map(({ run, variant }) => run?.name ?? variant);
   const run = scenario.runs.findIndex(
     ({ variant, aliases }) => variant === wanted || aliases?.includes(wanted),
   );

@@ -70,6 +70,8 @@ function whyUnknown(
 ): Pick<Finding, 'why' | 'nearest'> | null {
   const scenario = named.find((run) => run.variant === variant)?.scenario;
   if (scenario === undefined) {
+    if (variant === named[0]!.name)
+      return { why: `${variant} is the base, which checks call base`, nearest: `base.${metric}` };
     const names = named.map((run) => run.variant);
     const near = nearest(variant, names);
     return {

@@ -81,7 +81,8 @@ export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
   const ids = new Set<string>();
   return (context.file.claims ?? []).map((given, i) => {
     const path = ['claims', i];
-    const { id, says, source, variant } = given;
+    const { id, says, source } = given;
+    const variant = given.variant === context.file.base?.name ? undefined : given.variant;
     if (ids.has(id))
       context.findings.problem([...path, 'id'], `another claim already has the id ${id}`);
     ids.add(id);

@@ -85,6 +85,15 @@ const variant = section('a variant', {
   ),
 });
 
+const base = section('the base', {
+  name: optional(
+    name,
+    'the name that reports show instead of `base`, and that --variant also accepts; checks, ' +
+      'JSON and exports still say `base`',
+  ),
+  title: optional(z.string(), 'a one-line description of the base'),
+});
+
 /** Results and `--variant` use the name `base` for the scenario without variants. */
 function refuseBase(variants: object, context: z.RefinementCtx): void {
   if (!('base' in variants)) return;
@@ -190,6 +199,7 @@ const checks = ({ faults }: CatalogSchemas) => ({
     'the choices among which `pgherd size` searches; without it, they are derived from the ' +
       'scenario',
   ),
+  base: optional(base, 'the name and title of the scenario as written, beside its variants'),
   variants: optional(
     named(variant).superRefine(refuseBase),
     'named changes to the scenario, each run separately and compared with the base',
