@@ -1,0 +1,77 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { formatProblem, loadScenario } from '../../src/index.ts';
+import { filesBeside } from '../../src/plans.ts';
+import { excerptOf } from './output.ts';
+import { blocksOf, commandsOf, fileNameOf, folderFor, GUIDES, textOf } from './page.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'pgherd-docs-'));
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+const isMap = (value) => value?.constructor === Object;
+const isScenario = (value) => 'workload' in value && ('servers' in value || 'clusters' in value);
+
+/** Merges maps key by key. Any other value replaces the old one. */
+function merged(base, added) {
+  if (!isMap(base) || !isMap(added)) return added;
+  const entries = Object.entries(added).map(([key, value]) => [key, merged(base[key], value)]);
+  return { ...base, ...Object.fromEntries(entries) };
+}
+
+/** Returns the page's scenarios, and each fragment merged into the scenario above it. */
+function scenariosOf(text, folder) {
+  let last = {};
+  return blocksOf(text).flatMap((block) => {
+    if (block.kind !== 'yaml') return [];
+    const name = fileNameOf(block);
+    const yaml = name ? readFileSync(join(folder, name), 'utf8') : block.body;
+    const value = parse(yaml);
+    if (name?.endsWith('.yml')) return [];
+    if (!name && !isScenario(value))
+      return stringify(block.options === 'replace' ? { ...last, ...value } : merged(last, value));
+    last = value;
+    return yaml;
+  });
+}
+
+describe.each(GUIDES)('docs/%s.md', (guide) => {
+  const text = textOf(guide);
+
+  it('has valid scenarios', () => {
+    const folder = folderFor(text, scratch);
+    const options = { readFile: filesBeside(join(folder, 'any.yaml')), plans: () => undefined };
+    for (const yaml of scenariosOf(text, folder))
+      expect.soft(loadScenario(yaml, options).problems?.map(formatProblem), yaml).toBeUndefined();
+  });
+
+  it('shows output only after a command', () => {
+    const shown = commandsOf(text).flatMap(({ outputs }) => outputs);
+    expect(blocksOf(text).filter(({ kind }) => kind === 'text')).toEqual(shown);
+    expect(shown.filter(({ body }) => body === '')).toEqual([]);
+  });
+});
+
+it('the guides have at most 25 pages and 25,000 words', () => {
+  expect(GUIDES.length).toBeLessThanOrEqual(25);
+  expect(GUIDES.map(textOf).join('\n').match(/\S+/g).length).toBeLessThanOrEqual(25_000);
+});
+
+describe('an excerpt', () => {
+  const output = { stdout: 'a\n\nb 1\nc\n\nd\n3 s of real time\n', stderr: 'e\n' };
+
+  it.each([
+    ['', 'a\n\nb 1\nc\n\nd\n'],
+    ['head=2', 'a\n'],
+    ['from="b 1" paragraphs=1', 'b 1\nc\n'],
+    ['to=^b', 'a\n\nb 1\n'],
+    ['match="a|d"', 'a\nd\n'],
+    ['stderr', 'e\n'],
+  ])('%s', (options, expected) => expect(excerptOf(output, options)).toBe(expected));
+
+  it.each(['from=z', 'match=z', 'haed=1'])('%s is an error', (options) => {
+    expect(() => excerptOf(output, options)).toThrow();
+  });
+});

@@ -1,0 +1,42 @@
+/** `npm run docs:output [PAGE...]`: rewrites the output that the guides show. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { compile } from '../compile.ts';
+import { excerptOf, runCommand } from './output.ts';
+import { commandsOf, folderFor, GUIDES, pathOf, textOf } from './page.ts';
+
+/** Rewrites the page's blocks. A command that fails is reported, and its blocks stay. */
+function refresh(guide: string, scratch: string): void {
+  const text = textOf(guide);
+  const cwd = folderFor(text, scratch);
+  let written = '';
+  let copied = 0;
+  for (const command of commandsOf(text)) {
+    try {
+      const began = performance.now();
+      const output = runCommand(command, cwd);
+      const seconds = Math.round((performance.now() - began) / 1000);
+      process.stdout.write(`${guide}: ${seconds} s: ${command.line}\n`);
+      for (const { start, body, options } of command.outputs) {
+        written += text.slice(copied, start) + excerptOf(output, options);
+        copied = start + body.length;
+      }
+    } catch (error) {
+      fail(guide, (error as Error).message);
+    }
+  }
+  if (textOf(guide) === text) writeFileSync(pathOf(guide), written + text.slice(copied));
+  else fail(guide, 'the page changed while its commands ran; refresh it again');
+}
+
+function fail(guide: string, why: string): void {
+  process.stderr.write(`docs/${guide}.md: ${why}\n`);
+  process.exitCode = 1;
+}
+
+compile();
+const named = process.argv.slice(2).map((page) => basename(page, '.md'));
+const scratch = mkdtempSync(join(tmpdir(), 'pgherd-docs-'));
+for (const guide of named.length > 0 ? named : GUIDES) refresh(guide, scratch);
+rmSync(scratch, { recursive: true });
