@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { PGHERD } from './helpers/program.ts';
+import { isBuildCurrent } from '../bench/build/freshness.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -10,12 +9,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
  * check types. With `SKIP_BUILD=1`, nothing is built and the tests import the source.
  */
 export function compile(): void {
-  if (process.env['SKIP_BUILD']) return;
-  const compiled = statSync(PGHERD, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const sources = ['src', 'bench/build'].flatMap((folder) =>
-    readdirSync(ROOT + folder, { recursive: true }).map((name) => `${ROOT}${folder}/${name}`),
-  );
-  if (sources.every((path) => statSync(path).mtimeMs < compiled)) return;
+  if (process.env['SKIP_BUILD'] || isBuildCurrent()) return;
   const npx = (...words) => execFileSync('npx', words, { cwd: ROOT, stdio: 'inherit' });
   npx('tsc', '-p', 'tsconfig.build.json', '--noCheck', '--declaration', 'false');
   npx('tsx', 'bench/build/main.ts', '--no-declarations');

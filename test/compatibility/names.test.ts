@@ -15,6 +15,7 @@ const RELEASES = [
   'surface-3ffb60ad',
   'surface-c4119937',
   'surface-d17f8eee',
+  'surface-784c8037',
 ];
 
 describe.each(RELEASES.map((name) => `v1/${name}.json`))('%s', (file) => {

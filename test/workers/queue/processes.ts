@@ -1,6 +1,7 @@
 /** Starts pgherd processes for the queue's tests. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
+import { VERSION } from '../../../bench/provenance.ts';
 
 /**
  * The arguments that make Node run the real worker of the build in `dist`, without a simulator:
@@ -13,7 +14,7 @@ export function sleepingWorker(dist: URL): string[] {
     const execute = ({ tasks: [task] }, { signal }) =>
       setTimeout(task.seed, [{ result: task }], { signal }).catch(() => []);
     const interrupted = new AbortController().signal;
-    const io = { stderr: process.stderr, version: '0.1.0', execute, interrupted };
+    const io = { stderr: process.stderr, version: '${VERSION}', execute, interrupted };
     await runWorker({ queue: process.argv[1], jobs: 1 }, io);`;
   return ['--input-type=module', '-e', script];
 }

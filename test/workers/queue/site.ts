@@ -39,7 +39,7 @@ export class Site {
   submit(...milliseconds: number[]) {
     const stderr = new Recorder();
     const interrupt = new AbortController();
-    const submitter = new Submitter(this.url, { stderr, version: '0.1.0' }, false);
+    const submitter = new Submitter(this.url, { stderr, version: VERSION }, false);
     const tasks = milliseconds.map((seed, run) => ({ run, seed, unknown: [NaN, -0, '\0'] }));
     const job: Job = { source: { file: 'a.yaml', text: '' }, set: [], tasks, jobs: 1 };
     const hooks = { onProgress: () => {}, onDone: () => {}, signal: interrupt.signal };
