@@ -4,13 +4,13 @@
  * turns and the table is written after each turn, so an interrupted hunt resumes from there.
  * `--batch=N` sets the schedules per turn, and `--turns=N` stops after N turns.
  */
-import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Hunt } from '../src/workers/model.ts';
 import { built } from './built.ts';
 import { fingerprintOf, huntedTable, type Row, readRows } from './hunted-table.ts';
+import { currentCommit } from './provenance.ts';
 
 const { model }: typeof import('../src/workers/simulator-model.ts') = await built(
   'workers/simulator-model.js',
@@ -39,7 +39,7 @@ const source = { file, text: readFileSync(file, 'utf8') };
 const loaded = await model.load(source, []);
 if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
 const { runs, seed } = loaded.scenario;
-const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' }).trim();
+const commit = currentCommit();
 const io = {
   stderr: process.stderr,
   execute: threadExecutor(new URL('../dist/workers/worker.js', import.meta.url)),

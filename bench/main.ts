@@ -1,6 +1,7 @@
 import { agendas } from './agendas.ts';
 import { answerTimes } from './answer-time.ts';
 import { buffers } from './buffers.ts';
+import { commands } from './commands.ts';
 import { draws } from './draws.ts';
 import { figures } from './figures.ts';
 import { loading } from './loading.ts';
@@ -28,6 +29,7 @@ const PARTS: Record<string, () => Promise<Row[]>> = {
   draws,
   loading,
   buffers,
+  commands,
   'pool-hits': poolHits,
   pooling,
   queue,

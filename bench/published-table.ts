@@ -1,5 +1,6 @@
 /** Formats the comparisons that the tests in test/published record as reports/published.md. */
 import { groupBy } from './fidelity/statistics.ts';
+import { provenance } from './provenance.ts';
 
 /** The environment variable that names the file to which the tests append their rows. */
 export const ROWS_VARIABLE = 'PGHERD_PUBLISHED_ROWS';
@@ -19,6 +20,8 @@ export interface PublishedRow {
 }
 
 const HEAD = `# Published results
+
+${provenance()}
 
 Written by \`npm run published\`, which runs the tests in \`test/published\`. Each test rebuilds a
 published experiment as a scenario; its head comment gives the full source and the assumptions.

@@ -26,12 +26,12 @@ function rowsOf({ bare, measured, transactions, events, steps, simulatedSeconds 
   const ratio = (simulatedSeconds / whole).toFixed(0);
   return [
     {
-      what: `async-failover, unmeasured (${each(steps)} steps, ${each(events)} events each)`,
+      what: `failover at 1,000/s, unmeasured (${each(steps)} steps, ${each(events)} events)`,
       nanoseconds: nanoseconds(world),
       per,
     },
     {
-      what: 'async-failover, with metrics and checks',
+      what: 'failover at 1,000/s, with metrics and checks',
       nanoseconds: nanoseconds(whole),
       per,
       to: nanoseconds(world),

@@ -9,7 +9,7 @@
  */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { availableParallelism, cpus } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RUN_TIMES_FILE, runTimes } from '../src/cli/bundled.ts';
@@ -23,18 +23,20 @@ import { formatProblem } from '../src/scenario/problem.ts';
 import { judgeOutcomes } from '../src/workers/referenced-tasks.ts';
 import { model } from '../src/workers/simulator-model.ts';
 import { threadExecutor } from '../src/workers/threads.ts';
+import { HOST, provenance } from './provenance.ts';
 
 const ROOT = new URL('../', import.meta.url);
 const FOLDER = fileURLToPath(new URL('scenarios', ROOT));
 const REPORT = new URL('reports/scenarios.md', ROOT);
 
-const HOST = `${cpus()[0]?.model.trim()}, Node ${process.versions.node}`;
-
 const HEAD = `# The bundled scenarios
+
+${provenance()}
 
 Written by \`npm run scenarios\`, which runs each scenario's base, variants and sweep points with
 the seed in its file. Checks are the \`observe\` and \`expect\` comparisons and the invariants. The
 run time is the sum over all runs, each on one core (${HOST}).
+It includes compilation, so it says little about [the time per transaction](speed.md).
 \`pgherd run NAME\` prints a scenario's figures.
 
 | Scenario | Runs | Checks passed | Claims | Run time |

@@ -1,29 +1,50 @@
 /** Writes reports/speed.md from the benchmarks that describe whole runs. */
 import { writeFileSync } from 'node:fs';
-import { availableParallelism, cpus, loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { answerTimes } from './answer-time.ts';
+import { commands } from './commands.ts';
+import { HOST, provenance } from './provenance.ts';
 import { wholeRuns } from './run.ts';
 import { statements } from './statements.ts';
-import { markdownTable, type Row } from './table.ts';
+import { markdownTable } from './table.ts';
 
 const REPORT = fileURLToPath(new URL('../reports/speed.md', import.meta.url));
 
 /** Runs the benchmarks, writes the report and returns its path. */
 export async function writeSpeedReport(): Promise<string> {
-  const load = loadavg()[0]!.toFixed(1);
-  const rows: Row[] = [];
-  for (const part of [statements, wholeRuns]) {
-    rows.push(...(await part()));
-  }
+  const rows = [...(await statements()), ...(await wholeRuns())];
   const totals = rows.filter(({ what }) => !what.startsWith(' ')); // profile shares are indented
-  const host = `${cpus()[0]?.model.trim()}, ${availableParallelism()} cores`;
-  const head = `# Speed
+  const text = `# Speed
 
-Written by \`npm run bench -- report\` on ${host}, Node ${process.versions.node},
-with a load average of ${load} at the start. Times are wall-clock times of the built package. A run
-uses one core. "Checks" are the simulator's consistency checks, which are always
-on for users.
-`;
-  writeFileSync(REPORT, `${head}\n${markdownTable(totals)}`);
+${provenance()}
+
+Written by \`npm run bench -- report\` on ${HOST}.
+Times are wall-clock times of the built package. On a shared virtual machine, identical runs can
+differ by a factor of two.
+
+## Commands
+
+Each command runs once, on all cores, from the start of Node and with an empty plan cache.
+\`capacity.yaml\` starts at 1,000 transactions per second, and \`whole-day.yaml\` is a day at that rate.
+
+${markdownTable(await commands())}
+## The simulator at full speed
+
+These are the fastest of several rounds on one core, after V8 has compiled the code. A short run
+with a light load, like most [bundled scenarios](scenarios.md), takes several times as long per
+transaction, because compilation and the daemons dominate. "Checks" are the simulator's consistency
+checks, which are always on for users.
+
+${markdownTable(totals)}
+## Time to an answer, against pgbench
+
+PostgreSQL and pgherd answer the same question on this host: the mean latency of a pgbench script at
+a fixed rate, within 2% at 95% confidence. PostgreSQL's time is \`initdb\`, \`pgbench -i\` and the part
+of a pgbench run that the interval needed. pgherd's is the whole of \`pgherd run --precision 2%\`.
+"Over" means that the run ended before it reached the precision. Neither run includes a timed
+checkpoint, and only the real server's answer is free of model error.
+
+${await answerTimes()}`;
+  writeFileSync(REPORT, text);
   return REPORT;
 }

@@ -1,15 +1,15 @@
 /**
- * Hand-written notes on the bundled measurements: how each experiment was used in development, and
+ * Notes on the bundled measurements: how each experiment was used in development, and
  * the known causes of misses with the calibrated profile. Revise them when the model changes.
  */
 
-const SCHEDULER = 'seen: the scheduler’s rules were added with its errors in view';
+const SCHEDULER = 'not blind: it guided the scheduler’s rules';
 
 /** How far each experiment is a test of the model, by name. */
 export const BASIS: Readonly<Record<string, string>> = {
   C2b: 'calibrated: the profile is derived from it; only WAL and three of the p99s are predicted',
   V1: `${SCHEDULER}, and one cache constant (250 us) was chosen on it`,
-  V2: `${SCHEDULER}, and standby and flush costs were measured again after it`,
+  V2: `${SCHEDULER}, and the measurement of standby and flush costs`,
   V3: 'predicted',
   V4: 'predicted',
   V5: SCHEDULER,
@@ -19,9 +19,9 @@ export const BASIS: Readonly<Record<string, string>> = {
   V9:
     `${SCHEDULER}, and it showed that authentication must follow pg_hba.conf` +
     '; PgBouncer’s cost per connection was fitted to the pooled run with -C',
-  V10: 'seen: its errors decided which costs were measured on another server, and which were kept',
-  V11: 'seen: its errors led to measuring Patroni’s steps and correcting the client’s host order',
-  V11b: 'seen: its logs showed three rules of Patroni 3.0.2, and Patroni was timed on its host',
+  V10: 'not blind: it decided which costs are measured on another server',
+  V11: 'not blind: it guided the timing of Patroni’s steps and the client’s host order',
+  V11b: 'not blind: three rules of Patroni 3.0.2 come from its logs, and timings from its host',
   V12: 'predicted',
 };
 
@@ -36,7 +36,7 @@ export interface Cause {
 export const CAUSES: readonly Cause[] = [
   {
     experiments: ['C2b'],
-    text: 'WAL of tpcb-like is too high: earlier runs had spread the real tellers over more pages.',
+    text: 'WAL of tpcb-like is too high: the real tellers were already spread over more pages.',
     evidence:
       'The model prunes the tellers’ page at 7 of 10 updates, as PostgreSQL 15.18 does on new ' +
       'tables (14,176 times in 20,000 transactions). The measured 5.9 records per transaction ' +

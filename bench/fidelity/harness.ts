@@ -8,6 +8,7 @@ import { plainDisk, withDefaults } from './defaults.ts';
 import type { Experiment, Point } from './experiment.ts';
 import { EXPERIMENTS } from './experiments/index.ts';
 import type { Planned } from './jobs/job.ts';
+import { labelOf } from './labels.ts';
 import { BadMeasurements, has } from './measurements.ts';
 import { planPoint } from './predict.ts';
 import { type Row, withNoiseFloor } from './row.ts';
@@ -75,7 +76,7 @@ function chosen({ folder, only }: Options): Experiment[] {
   }
   return only.map((wanted) => {
     const found = EXPERIMENTS.find(({ name }) => name === wanted);
-    const known = EXPERIMENTS.map(({ name }) => name).join(', ');
+    const known = EXPERIMENTS.map(({ name }) => labelOf(name)).join(', ');
     if (!found) throw unusable(wanted, `is not an experiment; use one of ${known}`);
     if (!present.includes(found)) throw unusable(folder, `has no ${wanted}.json`);
     return found;

@@ -3,11 +3,11 @@
  * default settings, replays published cloud results, and writes the summary to
  * reports/fidelity.md. It then measures the held-out imported application on a real server (see
  * twin/README.md), unless `--no-twin` is given. `--cloud` runs only the cloud results and rewrites
- * only their section; `--storage`, `--citus` and `--twin` do the same for the storage
+ * only their section; `--storage`, `--citus` and `--imported` do the same for the storage
  * architectures, for Citus and for all imported applications. `--cluster` does so for the drill
  * against a real cluster, from stored measurements unless `--measure` is given.
  *
- * `--only V1,V5`, `--data DIR` (measurements laid out as in bench/fidelity/data) and `--defaults`
+ * `--only NAMES`, `--data DIR` (measurements laid out as in bench/fidelity/data) and `--defaults`
  * (default settings instead of the profile) print the detailed report instead. `--json FILE` also
  * writes the rows: the calibrated ones, unless `--defaults` is given. Simulations run on all cores,
  * or on `--jobs N`. The exit status is 0 whether or not targets are met, 1 if a simulation threw,
@@ -31,6 +31,7 @@ import { type Fidelity, planFidelity } from './harness.ts';
 import { withHeadlines } from './headline.ts';
 import type { Planned } from './jobs/job.ts';
 import { runJobs } from './jobs/run.ts';
+import { idOf, labelOf } from './labels.ts';
 import { BadMeasurements } from './measurements.ts';
 import { reportOf } from './report.ts';
 import { STORAGE_EXPERIMENTS } from './storage/catalog.ts';
@@ -45,11 +46,11 @@ const DATA = resolve(ROOT, 'bench/fidelity/data');
 const REPORT = resolve(ROOT, 'reports/fidelity.md');
 const README = resolve(ROOT, 'README.md');
 const USAGE =
-  'npm run fidelity -- [--data DIR] [--only V1,V5] [--defaults] [--json FILE] [--no-ablations]\n' +
+  'npm run fidelity -- [--data DIR] [--only NAMES] [--defaults] [--json FILE] [--no-ablations]\n' +
   '                    [--no-twin] [--jobs N]\n' +
   'npm run fidelity -- --cloud\n' +
   'npm run fidelity -- --citus\n' +
-  'npm run fidelity -- --storage [--only P1.1,P1.3]\n' +
+  'npm run fidelity -- --storage [--only NAMES]\n' +
   CLUSTER_USAGE +
   TWIN_USAGE;
 
@@ -89,13 +90,14 @@ function argumentsOf(given: readonly string[]): Arguments | string {
     if (!Number.isInteger(threads) || threads < 1) return '--jobs takes a whole number from 1';
     if (values.cloud && Object.keys(values).length > 1) return '--cloud takes only --jobs';
     if (values.citus && Object.keys(values).length > 1) return '--citus takes only --jobs';
-    const only = values.only?.split(',').map((each) => each.trim()) ?? null;
+    const only = values.only?.split(',').map((each) => idOf(each.trim())) ?? null;
     if (values.storage) {
       if (Object.keys(values).length > (only ? 2 : 1))
         return '--storage takes only --only and --jobs';
       const ids = STORAGE_EXPERIMENTS.map(({ id }) => id);
       const unknown = only?.find((id) => !ids.includes(id));
-      if (unknown !== undefined) return `unknown experiment ${unknown}; use ${ids.join(', ')}`;
+      if (unknown !== undefined)
+        return `unknown experiment ${unknown}; use ${ids.map(labelOf).join(', ')}`;
     }
     return {
       storage: values.storage ?? false,
@@ -116,7 +118,9 @@ function argumentsOf(given: readonly string[]): Arguments | string {
 
 function optionsOf(given: readonly string[]): Arguments | TwinOptions | ClusterOptions | string {
   if (given.includes('--cluster')) return clusterOptions(given);
-  return given.includes('--twin') ? twinOptions(given) : argumentsOf(given);
+  return given.includes('--imported') || given.includes('--twin')
+    ? twinOptions(given)
+    : argumentsOf(given);
 }
 
 /** Where results and messages go. */
@@ -188,7 +192,7 @@ function planSummary({ folder, json }: Arguments, out: Outputs['out']): Planned<
       const fidelity = calibrated.finish(outcomeOf);
       const summary = summaryOf(fidelity.results, plain.finish(outcomeOf).results);
       const rest = sections.map((section) => section.finish(outcomeOf));
-      writeReport([summary, recordedTwin([]), ...rest].join('\n'), json === '-' ? null : out);
+      writeReport([summary, recordedTwin(), ...rest].join('\n'), json === '-' ? null : out);
       writeRows(fidelity, json, out);
     },
   };
@@ -210,7 +214,7 @@ async function twin(options: TwinOptions, { out, err }: Outputs): Promise<boolea
   try {
     const measured = await recordTwin(options, (text) => out.write(text));
     if (measured.length === 0) return true;
-    writeReport(withTwin(readFileSync(REPORT, 'utf8'), recordedTwin(measured), CITUS_HEADING), out);
+    writeReport(withTwin(readFileSync(REPORT, 'utf8'), recordedTwin(), CITUS_HEADING), out);
     return true;
   } catch (error) {
     if (!(error instanceof PostgresMissing)) throw error;

@@ -1,40 +1,44 @@
 /** reports/fidelity.md: the errors with the calibrated profile beside those with the defaults. */
+import { provenance } from '../provenance.ts';
 import { BASIS, CAUSES } from './causes.ts';
 import { MOST_SEEDS } from './defaults.ts';
 import type { ExperimentResult } from './harness.ts';
+import { labelOf } from './labels.ts';
 import { limitsOf, percent, table } from './markdown.ts';
 import { SEEDS } from './pgbench.ts';
 import { type Row, type Verdict, verdicts } from './row.ts';
 
 const HEAD = `# Fidelity
 
+${provenance()}
+
 Written by \`npm run fidelity\`. It runs each experiment in \`bench/fidelity/data\` and
 compares the result with PostgreSQL 15.18 on a 2-vCPU AMD EPYC virtual machine with a fast disk,
 where clients and servers shared the cores. Each experiment runs in two ways:
 
-- **Calibrated**: one hardware profile, derived from single-client measurements of that host (C1 to
-  C3), with the Linux scheduler and pgbench's own CPU time. Points that vary by seed use ${SEEDS}.
+- **Calibrated**: one hardware profile, derived from single-client measurements of that host,
+  with the Linux scheduler and pgbench's own CPU time. Points that vary by seed use ${SEEDS}.
 - **Default**: only the cores, the memory and the median disk latencies, with the default CPU costs
   and scheduler, and clients that use no CPU. Points use one seed, or ${MOST_SEEDS} for lost
-  commits and failovers. The default costs were measured on a similar CPU. C2b is not run this way,
-  nor are V7 and V8, whose results do not depend on CPU costs.
+  commits and failovers. The default costs were measured on a similar CPU. The calibration is not
+  run this way, nor are conflicts and bloat, whose results do not depend on CPU costs.
 
 An error is |simulated − measured| / measured; for ratios it is the difference in points. A point is
-within its target if its error is below the target, or below twice the spread of the measurement's
-repeats. \`npm run fidelity -- --only V1,V2\` prints every point; add \`--defaults\` for default
+within its tolerance if its error is below it, or below twice the spread of the measurement's
+repeats. \`npm run fidelity -- --only clients,lag\` prints every point; add \`--defaults\` for default
 settings, or \`--json FILE\` for the raw rows.
 `;
 
-const BASIS_NOTE = `The profile is fitted to C2b. *Seen* means that the experiment's errors guided
-which mechanisms were built, so it is not a blind test. *Predicted* means that no rule or value is
+const BASIS_NOTE = `*Not blind* means that the experiment's errors guided which mechanisms
+the model has. *Predicted* means that no rule or value is
 known to have been chosen for it, although its results were available.
 `;
 
 /** The experiments that also run with default settings. */
 export const WITH_DEFAULTS = 'V1 V2 V3 V4 V5 V6 V9 V10 V11 V11b V12'.split(' ');
 
-const CAUSES_NOTE = `These explanations come from studying earlier runs. They are listed for the
-experiments that miss a target above, and may not account for every miss.
+const CAUSES_NOTE = `These are the known causes for the experiments that miss a tolerance above.
+They may not account for every miss.
 `;
 
 /** The quantities that several experiments measure. */
@@ -51,7 +55,7 @@ export function summaryOf(
   defaults: readonly ExperimentResult[],
 ): string {
   const experiments = calibrated.map(({ experiment: { name, title } }) => [
-    name,
+    labelOf(name),
     title,
     BASIS[name] ?? '',
   ]);
@@ -60,7 +64,7 @@ export function summaryOf(
     .map(({ experiment }) => experiment.name);
   const causes = CAUSES.flatMap(({ experiments: all, text }) => {
     const names = all.filter((name) => missing.includes(name));
-    return names.length > 0 ? [`- ${names.join(', ')}: ${text}\n`] : [];
+    return names.length > 0 ? [`- ${names.map(labelOf).join(', ')}: ${text}\n`] : [];
   });
   return [
     HEAD,
@@ -69,7 +73,7 @@ export function summaryOf(
     '## Experiments\n',
     BASIS_NOTE,
     table(['Name', 'Subject', 'Basis'], experiments),
-    '## Verdicts\n\nMedian error, worst error, and the points within the target.\n',
+    '## Verdicts\n\nMedian error, worst error, and the points within the tolerance.\n',
     verdictTable(calibrated, defaults),
     '## Causes of misses with the calibrated profile\n',
     CAUSES_NOTE,
@@ -81,7 +85,7 @@ export function summaryOf(
 function skipped({ experiment, refused }: ExperimentResult, plain: ExperimentResult | undefined) {
   const points = new Set([...refused.keys(), ...(plain?.refused.keys() ?? [])]);
   return [...points].map((point) => [
-    ...[experiment.name, `not simulated: ${point}`, ''],
+    ...[labelOf(experiment.name), `not simulated: ${point}`, ''],
     ...[refused.get(point) ?? '', plain?.refused.get(point) ?? ''],
   ]);
 }
@@ -106,7 +110,7 @@ function pooledTable(
     return paired(rowsOf(calibrated), rowsOf(defaults))
       .filter(([{ target }]) => POOLED.includes(target.name))
       .map(([own, other], i) => [
-        i === 0 ? `${load} (${names.join(', ')})` : '',
+        i === 0 ? `${load} (${names.map(labelOf).join(', ')})` : '',
         ...[own.target.name, String(own.rows), errors(own), errors(other)],
       ]);
   });
@@ -121,12 +125,12 @@ function verdictTable(
     const { experiment, rows } = result;
     const plain = defaults.find((each) => each.experiment === experiment);
     const compared = paired(rows, plain?.rows ?? []).map(([own, other]) => [
-      ...[experiment.name, own.target.name, limitsOf(own.target)],
+      ...[labelOf(experiment.name), own.target.name, limitsOf(own.target)],
       ...[judged(own), judged(other)],
     ]);
     return [...compared, ...skipped(result, plain)];
   });
-  return table(['Experiment', 'Quantity', 'Target', 'Calibrated', 'Default'], lines);
+  return table(['Experiment', 'Quantity', 'Tolerance', 'Calibrated', 'Default'], lines);
 }
 
 function errors(verdict: Verdict | undefined): string {

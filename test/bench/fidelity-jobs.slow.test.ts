@@ -52,7 +52,7 @@ test('long jobs run first, equal ones once, and an error spoils only its point',
     ablations: [],
   };
   expect(summaryOf([result], [])).toMatch(
-    /\| V1 \| not simulated: broken \|.*is not a transaction/,
+    /\| clients \| not simulated: broken \|.*is not a transaction/,
   );
 });
 

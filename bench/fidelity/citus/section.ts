@@ -20,8 +20,8 @@ to TCP handshakes. The workers trust the coordinator. The simulation uses defaul
 a 0.3 ms fsync and one seed. The model was written with these measurements at hand, so they check
 its protocol and are not a blind prediction.
 
-Cells show measured → simulated, and **bold** misses its target. Counts must be equal, and times
-within 15%. Figures in parentheses have no target: they mostly reflect the load on that host.
+Cells show measured → simulated, and **bold** is a miss. Counts must be equal, and times
+within 15%. Figures in parentheses are not judged: they mostly reflect the load on that host.
 `;
 
 /** Plans the section's Markdown, with a job for each experiment. */
@@ -51,7 +51,7 @@ function partOf({ title, notes }: CitusExperiment, outcome: Outcome<Comparison[]
     ...quantities.map((name) => cellOf(own.find(({ quantity }) => quantity === name))),
   ]);
   const verdicts = all.map(isMet).filter((met) => met !== null);
-  const tally = `Targets met: ${verdicts.filter(Boolean).length} of ${verdicts.length}.\n`;
+  const tally = `Within tolerance: ${verdicts.filter(Boolean).length} of ${verdicts.length}.\n`;
   return [`### ${title}\n`, `${notes}\n`, table(['', ...quantities], rows), tally].join('\n');
 }
 

@@ -35,10 +35,6 @@ takes those of the regimes up to 32 vCPUs.
 
 const NONE = 'no measurement';
 
-export function verdict(isMet: boolean): string {
-  return isMet ? 'met' : '**missed**';
-}
-
 export function rangeTables(points: readonly Scored[]): string {
   const { throughput, tail, margins, tailMargin } = publishedErrors(points);
   const tails = byTail(points);
@@ -66,7 +62,6 @@ export function rangeTables(points: readonly Scored[]): string {
         rowOf('p99 latency', tails, tail, coveredWhenLeftOut(tails, tailRange)),
       ],
     ),
-    targets(points, inside),
     MARGINS,
     table(
       ['Throughput with', 'Other settings', 'Other hardware', 'Other regime'],
@@ -100,20 +95,4 @@ function rowOf(
         ];
   const counts = [points, unseen].map(({ length }) => String(length));
   return [name, ...counts, range === undefined ? '' : bounds, ...errors];
-}
-
-function targets(points: readonly Scored[], inside: readonly Scored[]): string {
-  const unseen = heldOut(points);
-  const within = (some: readonly Scored[]) =>
-    some.length === 0 ? NONE : verdict(medianFactor(some) <= 1.5);
-  const separated = unseen.filter(({ regime }) => regime === 'separated-storage');
-  return table(
-    ['Target for held-out points', 'Result'],
-    [
-      ['Nine of ten throughputs inside', verdict(10 * inside.length >= 9 * unseen.length)],
-      ['Median throughput error at most 25%', verdict(medianError(unseen) <= 0.25)],
-      ['Aurora and Neon within a factor of 1.5 in the median', within(separated)],
-      ['p99 latency within a factor of 1.5 in the median', within(byTail(unseen))],
-    ],
-  );
 }

@@ -1,7 +1,7 @@
 /** The part of reports/fidelity.md that covers the published cloud results. */
 import { LIMITS } from '../../../src/measure/utilization/limit.ts';
 import { percent, table } from '../markdown.ts';
-import { rangeTables, verdict } from './range-tables.ts';
+import { rangeTables } from './range-tables.ts';
 import { medianError, nameOf, rankedPairs, type Scored, worstFactor } from './score.ts';
 
 /** The section is the last of the report, and starts with this line. */
@@ -32,7 +32,7 @@ export function cloudSection(points: readonly Scored[]): string {
   return [
     CLOUD_HEADING,
     METHOD,
-    table(['Half', 'Points', 'Median error', 'Worst factor', 'Target'], halves(points)),
+    table(['Half', 'Points', 'Median error', 'Worst factor'], halves(points)),
     ranking(points),
     rangeTables(points),
     '### Points\n',
@@ -55,9 +55,7 @@ function halves(all: readonly Scored[]): string[][] {
   return (['held-out', 'fitted'] as const).map((half) => {
     const points = all.filter((point) => point.half === half);
     const [error, factor] = [medianError(points), worstFactor(points)];
-    const target = `25% median: ${verdict(error <= 0.25)}; factor 2: ${verdict(factor <= 2)}`;
-    const figures = [String(points.length), percent(error), factor.toFixed(2)];
-    return [half, ...figures, half === 'held-out' ? target : ''];
+    return [half, String(points.length), percent(error), factor.toFixed(2)];
   });
 }
 

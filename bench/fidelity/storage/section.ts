@@ -1,5 +1,6 @@
 /** The part of reports/fidelity.md that covers Aurora, Neon and AlloyDB. */
 import { failure, type Job, type Outcome, type Planned } from '../jobs/job.ts';
+import { labelOf } from '../labels.ts';
 import { table } from '../markdown.ts';
 import { STORAGE_EXPERIMENTS } from './catalog.ts';
 import type { Comparison, StorageExperiment } from './experiment.ts';
@@ -8,7 +9,7 @@ import type { Comparison, StorageExperiment } from './experiment.ts';
 export const STORAGE_HEADING = '## Storage architectures\n';
 
 const METHOD = `\`npm run fidelity -- --storage\` rewrites this section alone; with
-\`--only P1.1,P1.3\` it prints those experiments instead. The published systems are far larger than
+\`--only aurora-lag\` it prints that experiment instead. The published systems are far larger than
 the simulated ones, so only ratios and shapes are compared, with one seed each.
 `;
 
@@ -36,7 +37,7 @@ function partOf(experiment: StorageExperiment, outcome: Outcome<Comparison[]>): 
   const header = ['Quantity', 'Published', 'Accepted', 'Simulated', 'Verdict'];
   const rows =
     'error' in outcome ? `${failure(outcome.error)}\n` : table(header, outcome.value.map(rowOf));
-  return [`### ${id} ${title}\n`, `Source: ${source}. ${notes}\n`, rows].join('\n');
+  return [`### ${title} (\`${labelOf(id)}\`)\n`, `Source: ${source}. ${notes}\n`, rows].join('\n');
 }
 
 function rowOf({ quantity, published, accepted: [low, high], simulated }: Comparison): string[] {

@@ -1,4 +1,4 @@
-/** The options of `npm run fidelity -- --twin`. */
+/** The options of `npm run fidelity -- --imported`. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -6,7 +6,7 @@ import { applicationNames, readApplication } from './application.ts';
 import { QUESTIONS, type Question } from './records.ts';
 
 export const TWIN_USAGE =
-  'npm run fidelity -- --twin [--application NAME] [--seconds N] [--keep DIR | --from DIR]\n' +
+  'npm run fidelity -- --imported [--application NAME] [--seconds N] [--keep DIR | --from DIR]\n' +
   '                    [--steps base,prediction,truth] [--questions capacity,pool]';
 
 const STEPS = ['base', 'prediction', 'truth'] as const;
@@ -38,7 +38,8 @@ export function twinOptions(given: readonly string[]): TwinOptions | string {
     const { values } = parseArgs({
       args: [...given],
       options: {
-        twin: { type: 'boolean' },
+        imported: { type: 'boolean' },
+        twin: { type: 'boolean' }, // an alias of --imported
         ...{ application: text, seconds: text, keep: text, from: text },
         ...{ steps: text, questions: text },
       },

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { VERSION } from '../../provenance.ts';
 import { type Application, applicationNames, readApplication } from './application.ts';
 import { measureBase, measureTruth } from './measure.ts';
 import type { Step, TwinOptions } from './options.ts';
@@ -21,14 +22,13 @@ import { comparison, twinSection } from './section.ts';
 const resultFile = (name: string) =>
   fileURLToPath(new URL(`results/${name}.json`, import.meta.url));
 
-/** Returns the report's section for the stored results, of which `measured` names the new ones. */
-export function recordedTwin(measured: readonly string[]): string {
+/** Returns the report's section for the stored results of this version of pgherd. */
+export function recordedTwin(): string {
   return twinSection(
     applicationNames().flatMap((name) => {
       const result = readRecord<Result>(resultFile(name));
-      return result ? [[readApplication(name), result] as const] : [];
+      return result?.version === VERSION ? [[readApplication(name), result] as const] : [];
     }),
-    measured,
   );
 }
 
@@ -88,5 +88,5 @@ async function runSteps(
   if (prediction) log(`\n${comparison(application, prediction, truth?.answers ?? null)}\n`);
   if (!prediction || !truth || questions.length < QUESTIONS.length) return null;
   const { statements: _, ...totals } = base;
-  return { base: totals, prediction, truth };
+  return { version: VERSION, base: totals, prediction, truth };
 }

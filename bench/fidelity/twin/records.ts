@@ -78,6 +78,8 @@ export interface Truth {
 }
 
 export interface Result {
+  /** The version of pgherd that made the prediction. */
+  readonly version: string;
   readonly base: Omit<Base, 'statements'>;
   readonly prediction: Prediction;
   readonly truth: Truth;

@@ -7,7 +7,7 @@ import { type Answers, type Prediction, QUESTIONS, type Result } from './records
 
 export const TWIN_HEADING = '## Imported applications\n';
 
-const METHOD = `\`npm run fidelity -- --twin\` measures all applications and rewrites
+const METHOD = `\`npm run fidelity -- --imported\` measures all applications and rewrites
 this section alone; a whole run measures only the held-out one. Each application runs on
 a real server that is pinned to one core, under an open-loop load from ${CONNECTIONS} pgbench
 connections. The server is imported, pgherd and a spreadsheet answer six questions, and then each
@@ -34,11 +34,7 @@ const TOTALS = [
   ['cpuUtilization', 'CPU utilization'],
 ] as const;
 
-/** `measured` names the applications whose results are new; the others' are stored ones. */
-export function twinSection(
-  results: readonly (readonly [Application, Result])[],
-  measured: readonly string[],
-): string {
+export function twinSection(results: readonly (readonly [Application, Result])[]): string {
   const parts = results.map(([application, { base, prediction, truth }]) =>
     [
       `### ${application.title} (\`${application.name}\`)\n`,
@@ -47,9 +43,6 @@ export function twinSection(
         `per second at ${percent(base.cpuUtilization)} CPU utilization. Today's load ran for ` +
         `${base.seconds} s,\nand each change for ${truth.seconds} s. The import took ` +
         `${Math.round(prediction.importSeconds)} s.\n`,
-      measured.includes(application.name)
-        ? 'These figures are from the run that wrote this section.\n'
-        : 'These figures were **recorded by an earlier run**, perhaps of an older model.\n',
       comparison(application, prediction, truth.answers),
     ].join('\n'),
   );
