@@ -16,7 +16,7 @@ network:
   zones: {a: us-east-1, b: us-east-1, c: us-east-1}
   rtt: {same-zone: 0.2ms, same-region: 1ms}
 hardware:
-  db: {instance: db.r6g.large}
+  db: {instance: r6g.large}
 servers:
   pg1: {zone: a, hardware: db}
   pg2: {zone: b, hardware: db, standby_of: pg1}
