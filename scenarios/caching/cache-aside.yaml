@@ -2,16 +2,15 @@ name: cache-aside
 title: 'Cache-aside: hits, the race with a delete, and stampedes'
 lesson: |
   The application reads the cache first, and fills it from Postgres after a miss. Writers delete the
-  entry after their commit. 91% of reads hit, in 0.21 ms; a miss takes three round trips and 0.7 ms.
-  Postgres alone answers in 0.27 ms from its shared buffers, so this cache saves CPU (0.3% instead
-  of 1.9%), not time.
+  entry after their commit. Over 85% of reads hit, and a miss takes three round trips. Postgres
+  alone answers almost as fast from its shared buffers, so this cache saves CPU, not time.
 
   - A slow reader can store a row after the writer has deleted its entry. With readers 60 ms away,
-    1% of hits are stale, for up to 4.7 s: until the next write, or else for the whole TTL.
-  - Deleting the entry again after 200 ms cuts that to 0.1 s.
-  - With a TTL of 2 s and no invalidation, 22% of hits are stale.
-  - When a hot key expires, every reader queries Postgres until the first has refilled it: about
-    230 queries instead of the 8 that single-flight needs.
+    some entries stay stale for over 1 s: until the next write, or else for the whole TTL.
+  - Deleting the entry again after 200 ms cuts that to under 250 ms.
+  - With a TTL of 2 s and no invalidation, over 10% of hits are stale.
+  - When a hot key expires, every reader queries Postgres until the first has refilled it.
+    Single-flight needs one query for each expiry.
 seed: 1
 duration: 10s
 warmup: 2s
@@ -44,8 +43,11 @@ expect:
   - cache.hit_ratio > 0.85
   - cache.stale_fraction < 0.001
 
+base:
+  title: Writers delete the entry after their commit
 variants:
   no-cache:
+    title: Postgres alone
     set: {cache: null}
     expect: [latency.read.p50 < 1ms]
   race:

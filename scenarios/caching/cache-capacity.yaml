@@ -1,13 +1,14 @@
 name: cache-capacity
 title: 'A live score from one cache: 100,000 reads per second, saturation and a crash'
 lesson: |
-  Ten matches of 12 kB each are read 100,000 times per second. The cache answers in 0.22 ms with its
-  one thread 80% busy, and Postgres is idle. Its capacity of 125,000 commands per second is an input;
-  measure your own with redis-benchmark.
+  Ten matches of 12 kB each are read 100,000 times per second. The cache answers within 1 ms with
+  its one thread mostly busy, and Postgres is idle. Its capacity of 125,000 commands per second is
+  an input; measure your own with redis-benchmark.
 
   - More clients get no more than that capacity, however many cores the host has.
-  - The replies need 10 Gbit/s. On a 5 Gbit/s network, the cache serves only 50,500 reads per second.
-  - The cache is volatile. After a crash, Postgres gets every read and serves under a third of them.
+  - The replies need 10 Gbit/s. On a 5 Gbit/s network, the cache serves fewer than 55,000 reads per
+    second.
+  - The cache is volatile. After a crash, Postgres gets every read and its CPUs saturate.
   - Without invalidation, a score is stale for at most the TTL of 30 s.
 seed: 1
 duration: 800ms
@@ -37,6 +38,8 @@ expect:
   - cache.offload > 0.999
   - latency.read.p99 < 1ms
 
+base:
+  title: 100,000 reads per second
 variants:
   saturated:
     title: Clients read as fast as they can

@@ -2,12 +2,12 @@ name: cache-mesh
 title: An invalidation mesh across three regions can outrun WAL replay
 lesson: |
   Each region has a cache and reads from its own standby. The mesh carries invalidations, not data,
-  so a miss is filled from the standby. Europe's standby replays 300 ms late. An invalidation arrives
-  first, a reader stores the old row again, and the entry stays stale for its whole TTL of 4 s, not
-  for 300 ms. 48% of Europe's hits are stale, and 3% of Asia's.
+  so a miss is filled from the standby. Europe's standby replays 300 ms late. An invalidation
+  arrives first, a reader stores the old row again, and the entry stays stale for its whole TTL of
+  4 s, not for 300 ms. Far more of Europe's hits are stale than of Asia's.
 
-  - Deleting each entry again after the replay lag limits Europe's staleness to 0.44 s.
-  - A cache that is cut off misses invalidations (50 here), and only the TTL ends its stale entries.
+  - Deleting each entry again after the replay lag limits Europe's staleness to under 500 ms.
+  - A cache that is cut off misses invalidations, and only the TTL ends its stale entries.
 seed: 1
 duration: 12s
 warmup: 2s
@@ -45,6 +45,8 @@ expect:
   - caches.eu.staleness.max > 2s
   - caches.ap.stale_fraction < caches.eu.stale_fraction / 2
 
+base:
+  title: Each entry is deleted once
 variants:
   double-delete:
     title: Europe deletes each entry again after 400 ms

@@ -7,7 +7,7 @@ lesson: |
   - Every request now goes to Postgres, where the queries share the cores and outlast the client's
     timeout of 400 ms. Postgres finishes them, but no client is left to store the result. The cache
     stays empty, and nothing succeeds although the fault is long over: a metastable failure.
-  - A retry budget removes most retries, but the first attempts alone are five times too many.
+  - A retry budget removes most retries, but the first attempts alone are too many.
   - Load shedding ends it. With at most four queries at a time, each finishes within the timeout and
     fills an entry, so the share of rejected requests falls until the cache is full again.
 
@@ -48,6 +48,8 @@ expect:
   - outage.read > 15s
   - servers.db.cpu.utilization > 0.8
 
+base:
+  title: Clients retry, and nothing limits the queries
 variants:
   retry-budget:
     title: At most one retry for ten requests

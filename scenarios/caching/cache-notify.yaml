@@ -5,8 +5,8 @@ lesson: |
   covers writers that know nothing about the cache. Postgres keeps no notifications for a listener
   that is not connected.
 
-  - A listener that is down for 2 s misses 109 notifications. Their entries stay stale until the next
-    write or the end of the TTL, and 21% of the run's hits are stale.
+  - A listener that is down for 2 s misses every notification of that time. Their entries stay stale
+    until the next write or the end of the TTL.
   - A transaction pooler takes the server connection back after LISTEN, so the listener gets no
     notification and no error. Session mode works.
 seed: 1
@@ -38,6 +38,8 @@ expect:
   - cache.lost_notifications <= 1
   - cache.stale_fraction < 0.001
 
+base:
+  title: The listener stays connected to Postgres
 variants:
   listener-down:
     title: The listener is down for 2 s

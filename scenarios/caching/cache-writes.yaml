@@ -1,16 +1,17 @@
 name: cache-writes
 title: 'Write-behind and write-through: what a crash loses or leaves behind'
 lesson: |
-  Write-behind acknowledges a write once it is in the cache, in 0.2 ms instead of 1 ms, and flushes
-  every second. The crash comes 0.8 s after a flush and loses the 176 queued writes. `pgherd explain`
+  Write-behind acknowledges a write once it is in the cache, without waiting for Postgres, and
+  flushes every second. The crash loses the writes queued since the last flush. `pgherd explain`
   lists them.
 
   - A replica that takes over keeps the queue. It also keeps the old entries of rows that were
-    written directly to Postgres during the failover, so 9% of hits are stale.
-  - Replication is asynchronous. A replica that has missed the last 300 ms loses 68 writes.
+    written directly to Postgres during the failover, so some hits are stale.
+  - Replication is asynchronous. A replica that has missed the last 300 ms loses the writes of that
+    time.
   - A primary that restarts before the failover comes back empty, and its replica copies that.
-  - Write-through loses nothing. But while Postgres is down, 229 failed writes stay in the cache, and
-    over 300 reads return values that were never committed.
+  - Write-through loses nothing. But while Postgres is down, failed writes stay in the cache, and
+    reads return values that were never committed.
 seed: 1
 duration: 10s
 warmup: 2s
@@ -45,6 +46,8 @@ faults:
 expect:
   - commits.lost > 100
 
+base:
+  title: Write-behind without a replica
 variants:
   replica:
     title: A replica takes over after 1 s

@@ -4,17 +4,17 @@ lesson: |
   The operator relies on the kubelets. A host that loses power reports nothing, and Kubernetes waits
   50 s before it marks the pods of a silent node as not ready; only then does the operator choose
   another instance. From version 1.30 that instance must first acquire a lease, and a lease that was
-  not released lasts another 15 s. Writes are down for 67 s, for 50 s with 1.29, and for 1 s if only
-  Postgres crashed, because the pod reports that itself.
+  not released lasts another 15 s. Writes are down for both waits together, but for under 5 s if
+  only Postgres crashed, because the pod reports that itself.
 
   The lease delays a promotion but does not fence the old primary. The kubelet stops an isolated
   primary after 30 s, but with a smart shutdown, so open sessions keep writing for another 180 s. In
-  `isolated`, two primaries accept writes for 146 s and one side's commits are lost, unless commits
-  wait for a standby. With smartShutdownTimeout 0 there is never a second primary.
+  `isolated`, two primaries accept writes for over 120 s and one side's commits are lost, unless
+  commits wait for a standby. With smartShutdownTimeout 0 there is never a second primary.
 
   A 45 s partition is enough to start that shutdown, and the shutdown continues after the network
-  heals. Under 1.29 this leaves two primaries on a healthy network. Under 1.30 the old primary keeps
-  the lease until its last session ends, and all other clients wait that long.
+  heals. Under 1.29 this leaves two primaries on a healthy network. Under version 1.30 the old
+  primary keeps the lease until its last session ends, and all other clients wait that long.
 seed: 5
 duration: 110s
 warmup: 5s
@@ -66,6 +66,8 @@ claims:
     variant: stall
     expect: [failover.count == 1, clients.far.outage.write > 60s]
 
+base:
+  title: The primary's host loses power
 variants:
   crash:
     title: Only Postgres crashes

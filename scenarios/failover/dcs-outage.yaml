@@ -2,10 +2,11 @@ name: dcs-outage
 title: Patroni demotes a healthy primary when the DCS is down, unless failsafe_mode is on
 lesson: |
   Patroni demotes a primary that cannot renew its leader key, even if it is healthy, because another
-  member might hold the key. While the DCS is down there is no primary, and for clients the outage
-  starts up to 20 s after the DCS fails. Standbys keep serving reads. With failsafe_mode, the
-  primary contacts all cluster members in every loop and continues as long as all of them agree; one
-  unresponsive standby is enough to demote it. Losing one DCS member of three has no effect.
+  member might hold the key. While the distributed configuration store (DCS) is down there is no
+  primary, and for clients the outage starts up to 20 s after the DCS fails. Standbys keep serving
+  reads. With failsafe_mode, the primary contacts all cluster members in every loop and continues as
+  long as all of them agree; one unresponsive standby is enough to demote it. Losing one DCS member
+  of three has no effect.
 seed: 10
 duration: 110s
 warmup: 5s
@@ -45,6 +46,8 @@ expect:
   - outage.read < 1s
   - failover.count == 0
 
+base:
+  title: The DCS is down, without failsafe_mode
 variants:
   failsafe:
     title: failsafe_mode, and all members respond

@@ -1,18 +1,18 @@
 name: dcs-variants
 title: The same failover on etcd, Consul, ZooKeeper and Kubernetes
 lesson: |
-  Patroni keeps its leader key in a DCS, and each DCS expires the key differently. etcd checks for
-  expired leases twice a second. A Consul session lasts up to twice its TTL, so Patroni asks for
-  half. A ZooKeeper session is also kept alive between Patroni's loops and expires on a 2 s tick.
-  Kubernetes expires nothing: each standby measures the age of the key with its own clock. An
-  isolated primary demotes itself 20 to 22 s after its last renewal, 8 s before a standby can take
-  over. Writes resume after 28 s, or 31 s with Kubernetes and 34 s with ZooKeeper.
+  Patroni keeps its leader key in a distributed configuration store (DCS), and each DCS expires the
+  key differently. etcd checks for expired leases twice a second. A Consul session lasts up to twice
+  its TTL, so Patroni asks for half. A ZooKeeper session is also kept alive between Patroni's loops
+  and expires on a 2 s tick. Kubernetes expires nothing: each standby measures the age of the key
+  with its own clock. An isolated primary demotes itself before a standby can take over. With all
+  four, writes resume after 20 to 36 s.
 
   Two details matter more than the choice of DCS. Consul's default lock-delay of 15 s, which Patroni
-  sets to 1 ms, would make the outage 49 s: nothing wakes Patroni when the delay ends, so only the
-  second loop afterwards finds the key free. And if the DCS leader is isolated together with the
-  database, the next DCS leader resets every lease to its full TTL: 34 s here, and up to a whole ttl
-  more if it fails later. Running the DCS on separate hosts avoids that.
+  sets to 1 ms, would make the outage longer than 45 s: nothing wakes Patroni when the delay ends,
+  so only the second loop afterwards finds the key free. And if the DCS leader is isolated together
+  with the database, the next DCS leader resets every lease to its full TTL, which adds more the
+  later it fails, up to a whole ttl. Running the DCS on separate hosts avoids that.
 
   Kubernetes may show two or three primaries, because an isolated or dead pod keeps the label that
   its Patroni wrote last. Only one of them accepts writes (`kubernetes-twice`).
@@ -51,14 +51,19 @@ expect:
   - outage.write < 36s
   - split_brain.duration == 0
 
+base:
+  title: etcd on its own hosts
 variants:
   consul:
+    title: Consul
     set: {etcd: null, consul: {members: *members}}
     expect: [outage.write > 20s, outage.write < 36s, split_brain.duration == 0]
   zookeeper:
+    title: ZooKeeper
     set: {etcd: null, zookeeper: {members: *members}}
     expect: [outage.write > 20s, outage.write < 36s, split_brain.duration == 0]
   kubernetes:
+    title: The Kubernetes API
     set: {etcd: null, kubernetes: {members: *members}}
     expect: [outage.write > 20s, outage.write < 36s, split_brain.duration == 0]
   kubernetes-twice:

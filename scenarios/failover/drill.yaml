@@ -3,8 +3,8 @@ title: A switchover drill costs seconds with every tool
 lesson: |
   An operator hands the primary role to another server, as a monthly drill. Every tool does the same
   thing: the primary shuts down cleanly, the candidate has all of its WAL, and nothing is lost.
-  Clients mostly notice that they must reconnect. Only RDS takes longer, 15 s, because its standby
-  does not run Postgres until then.
+  Clients mostly notice that they must reconnect. Only RDS takes longer, because its standby does
+  not run Postgres until then.
 
   repmgr's command runs on the candidate. If that host dies halfway, the old primary is down, every
   repmgrd is paused, and the cluster has no primary until an operator steps in
@@ -43,6 +43,8 @@ expect:
   - outage.write < 3s
   - commits.lost == 0
 
+base:
+  title: patronictl switchover
 variants:
   pg-auto-failover:
     title: pg_autoctl perform promotion

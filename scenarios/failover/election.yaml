@@ -4,10 +4,10 @@ lesson: |
   When the leader's zone fails, no other member is notified: the leader key has to expire. That
   takes ttl minus the time since the last renewal, 20 to 30 s with the defaults, and is most of
   every failover. The standbys then compare their WAL positions and also query the dead member,
-  which costs a 2 s timeout. Promotion takes a tenth of a second, and HAProxy needs two successful
-  checks. If the dead host also ran the etcd leader, the new etcd leader resets every lease to its
-  full TTL, which adds up to 10 s. A failover takes only seconds when Postgres alone crashes,
-  because Patroni survives and releases the key.
+  which costs a 2 s timeout. Promotion takes under 200 ms, and HAProxy needs two successful checks.
+  If the dead host also ran the etcd leader, the new etcd leader resets every lease to its full TTL,
+  which adds up to 10 s. A failover takes only seconds when Postgres alone crashes, because Patroni
+  survives and releases the key.
 seed: 13
 duration: 85s
 warmup: 5s
@@ -44,6 +44,8 @@ expect:
   - failover.promotion.max < 200ms
   - failover.total.max < 45s
 
+base:
+  title: The leader's zone fails
 variants:
   agent-of-the-dead:
     title: Only Postgres crashes, and Patroni fails over instead of restarting it

@@ -4,11 +4,11 @@ lesson: |
   The lease makes Patroni on the old leader stop its Postgres, even when the host is isolated. It
   does nothing when Patroni itself hangs: both sides then accept writes until Patroni resumes, and
   commits acknowledged on the old side are lost. A watchdog resets the host 5 s before the leader
-  key expires. STONITH powers the host off before the winner promotes, which adds about 7 s. If the
-  power controller does not respond, no standby promotes; if the map names the wrong host, that host
-  is powered off and both primaries accept writes. Detaching the volume stops the old server at its
-  next flush. A load balancer keeps new sessions away, but existing sessions only if it closes them
-  (on-marked-down).
+  key expires. STONITH powers the host off before the winner promotes, which delays the promotion.
+  If the power controller does not respond, no standby promotes; if the map names the wrong host,
+  that host is powered off and both primaries accept writes. Detaching the volume stops the old
+  server at its next flush. A load balancer keeps new sessions away, but existing sessions only if
+  it closes them (on-marked-down).
 seed: 8
 duration: 140s
 warmup: 5s
@@ -42,6 +42,8 @@ expect:
   - split_brain.duration > 20s
   - commits.lost > 0
 
+base:
+  title: Only the lease, and Patroni hangs
 variants:
   cut-off:
     title: The lease is enough while Patroni runs, even on an isolated host
@@ -52,9 +54,11 @@ variants:
     set: {faults.0: {at: 30s, partition: [[a], [b, c]], for: 60s}, fencing: none}
     expect: [split_brain.duration > 20s]
   watchdog:
+    title: A watchdog resets the old leader's host
     set: {fencing: watchdog}
     expect: [split_brain.duration == 0, fencing.resets == 1]
   stonith:
+    title: The new leader powers off the old one
     set: {fencing: stonith}
     expect: [split_brain.duration == 0, fencing.resets == 1]
   stonith-fails:

@@ -1,26 +1,25 @@
 name: finding-the-primary
-title: The failover takes 20 s, but some clients need 5 minutes to find the new primary
+title: The failover takes seconds, but some clients need minutes to find the new primary
 lesson: |
   The primary's host dies, Patroni promotes a standby, and five applications look for the new
   primary in different ways. All of them detect their dead connections within 3 s
   (`tcp_user_timeout`).
 
-  - A virtual IP moves within about a second of the promotion.
+  - A virtual IP moves right after the promotion.
   - A multi-host connection string (`target_session_attrs=read-write`) tries the hosts in turn.
   - HAProxy routes to the new primary after `rise` successful checks.
   - A DNS change is seen once cached copies expire, up to `ttl` later. A TTL of 5 s is hardly
-    noticeable. With 5 minutes the application is down that long, although the database is up.
+    noticeable. With 5 minutes the application can be down that long, although the database is up.
 
   The variant `switchover` shows what happens when the old primary is still running. A client that
   connects before the record changes gets a working connection to a standby: every write fails with
-  25006 (read-only), and nothing closes the connection. A pool ignores that error, and its
-  idle-connection test passes. Only `maxLifetime` closes the connection: with 2 min and a TTL of 5
-  s, eight connections recover one by one, after about 1 min on average and 2 min at worst. With a
-  TTL of 5 min they can reconnect to the old primary for another lifetime, so the two delays add
-  up. Without a pool, writes fail until the application is restarted. Use
-  `target_session_attrs=read-write`.
+  SQLSTATE 25006 (read-only), and nothing closes the connection. A pool ignores that error, and its
+  idle-connection test passes. Only `maxLifetime` closes the connection: with 2 min and a TTL of
+  5 s, eight connections recover one by one, as their lifetimes end. With a TTL of 5 min they can
+  reconnect to the old primary for another lifetime, so the two delays add up. Without a pool,
+  writes fail until the application is restarted. Use `target_session_attrs=read-write`.
 
-  In `untested-failover` the database is back after 20 s, but pg_hba.conf on the new primary has no
+  In `untested-failover` the database is back as quickly, but pg_hba.conf on the new primary has no
   entry for the applications' zone. Neither DNS nor a proxy helps; the outage lasts until an
   operator fixes the file.
 seed: 7
@@ -98,6 +97,8 @@ claims:
     variant: switchover
     expect: [clients.by_dns.errors.25006 > 0, clients.by_old_dns.outage.write > 120s]
 
+base:
+  title: The primary's host dies
 variants:
   switchover:
     title: The old primary is now a standby; clients that still reach it cannot write

@@ -9,27 +9,27 @@ lesson: |
   and 11 minutes for a 43-second fault.
 
   This is the same topology under Orchestrator, which GitHub ran. Two of its three nodes are outside
-  the East. Five seconds into the partition they cannot reach the primary, nor can the only replica
-  that they can ask, so they promote that replica. Nothing fences the East: it accepts writes until
-  the link returns, and all 335 of them are lost. From then on, each transaction from the East makes
-  several round trips across the continent.
+  the East. Seconds into the partition they cannot reach the primary, nor can the only replica that
+  they can ask, so they promote that replica. Nothing fences the East: it accepts writes until the
+  link returns, and all of them are lost. From then on, each transaction from the East makes several
+  round trips across the continent.
 
   `the-day` continues as GitHub did: the servers in the East are rebuilt over a slow link. After the
   partition, one real hour takes half a minute here.
 
   | then, UTC | what happened | `the-day` |
   | --- | --- | --- |
-  | 22:52 | the link fails for 43 s, and the West is promoted | 60 s, and 65 s |
+  | 22:52 | the link fails for 43 s, and the West is promoted | from 60 s |
   | 00:41 | the restore of the first servers in the East starts | from 114 s |
-  | 06:51 | they are back and start to catch up | at 297 s |
+  | 06:51 | they are back and start to catch up | when the copy ends |
   | 11:12 | the primaries are in the East again | at 430 s |
-  | 16:24 | the last replicas are in sync | at 581 s |
+  | 16:24 | the last replicas are in sync | when the last copy ends |
   | 23:03 | the backlog of jobs is processed | not simulated |
 
   Two settings would have prevented the failover: PreventCrossRegionMasterFailover (`stay-home`), or
   a replica timeout that outlasts a short partition (`patient`). Nothing is lost then, clients in
   the East notice nothing, and those in the West wait for the link. Under Patroni (`patroni`) the
-  isolated primary steps down, which limits the loss to 53 commits but stops writes in the East.
+  isolated primary steps down, which limits the loss but stops writes in the East.
 seed: 2018
 duration: 130s
 warmup: 10s
@@ -79,6 +79,8 @@ expect:
   - clients.west.outage.write < 43s       # writes resumed in the West before the link returned
   - clients.east.latency.write.p95 > 400ms # seven round trips of 60 ms each
 
+base:
+  title: Orchestrator promotes a server in the West
 variants:
   the-day:
     title: The servers in the East are rebuilt and become primary again hours later

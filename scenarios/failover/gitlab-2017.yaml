@@ -10,16 +10,16 @@ lesson: |
   | --- | --- | --- |
   | 17:20 | a manual snapshot of the volume, for a test | at 50 min |
   | 21:00 - 23:00 | spam and a job that deletes a user raise the write load | from 315 min |
-  | 22:00 | the standby lags, and the WAL that it requests is gone | at 372 min |
+  | 22:00 | the standby lags, and the WAL that it requests is gone | under that load |
   | 23:00 - 23:27 | pg_basebackup seems to hang | from 410 min: it waits for a checkpoint |
-  | 23:27 | the primary's data directory is removed | at 417 min; Postgres stops 36 s later |
+  | 23:27 | the primary's data directory is removed | at 417 min; Postgres stops soon after |
   | then | no dump is usable, and WAL was never archived | only the snapshot exists |
   | until 18:00 | the snapshot is copied back from a slow volume | 17 h |
 
-  The data loss is everything committed since the last restorable copy: 6 h 7 min. The downtime is
-  the size of that copy divided by the restore speed: 17 h. Neither depends on replication. The
-  variant `archive` adds a WAL archive to the same snapshot: it loses only the last minutes, and
-  takes as long.
+  The data loss is everything committed since the last restorable copy, 367 min earlier. The
+  downtime is the size of that copy divided by the restore speed: 17 to 18 h. Neither depends on
+  replication. The variant `archive` adds a WAL archive to the same snapshot: it loses only the last
+  minutes, and takes as long.
 
   The durations are real. The data size is a thousandth of GitLab's 300 GB, and so is the speed of
   the slow volume. Why the standby fell behind was not published; here the network is slow.
@@ -77,6 +77,8 @@ claims:
       and about six hours of changes were lost
     fact_source: https://about.gitlab.com/blog/2017/02/01/gitlab-dot-com-database-incident/
 
+base:
+  title: Only a snapshot exists
 variants:
   archive:
     title: With a WAL archive, the snapshot is only the starting point of recovery

@@ -6,14 +6,14 @@ lesson: |
   to promote the remaining one (`guard_data_loss`). Writes stop until an operator brings a host back
   or drops it from the cluster.
 
-  Here the remote standby was disconnected for the last 2 s. With the guard off it takes over after
-  52 s, and the commits acknowledged in those seconds are lost. In `one-dies` both standbys report
-  their positions, the most advanced one is promoted, and nothing is lost.
+  Here the remote standby was disconnected for the last 2 s. With the guard off it takes over, and
+  the commits acknowledged in those seconds are lost. In `one-dies` both standbys report their
+  positions, the most advanced one is promoted, and nothing is lost.
 
   The guard does not protect a primary whose synchronous standby failed first (`back-too-early`),
   because its commits no longer wait for any standby. That primary also dies and returns after 40 s.
   Its successor is waiting `primary_demote_timeout` for it to stop, but nothing tells it to. It
-  accepts writes for 23 s and loses all of them.
+  accepts writes meanwhile and loses all of them.
 seed: 11
 duration: 100s
 warmup: 10s
@@ -53,6 +53,8 @@ claims:
     expect: [failover.count == 0, outage.write > 55s]
     by_construction: the model's monitor has this rule
 
+base:
+  title: The primary and one standby die, with the guard on
 variants:
   guard-off:
     title: With the guard off, the remaining standby takes over

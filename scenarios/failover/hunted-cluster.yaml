@@ -5,9 +5,9 @@ lesson: |
   and slow disks, heals all of them and requires writes to resume. With the lease, no schedule
   leaves two primaries as long as Patroni itself keeps running. In `frozen-agent` one fault is
   enough: the leader key expires after 30 s, a standby is promoted, and nothing has stopped the old
-  primary. A frozen host resumes as a primary for 0.15 s, until Patroni has stopped it. A watchdog,
-  or STONITH before the promotion, survives both faults. STONITH with a wrong host map powers off a
-  healthy standby and leaves the old primary running.
+  primary. A frozen host resumes as a primary for a moment, until Patroni has stopped it. A
+  watchdog, or STONITH before the promotion, survives both faults. STONITH with a wrong host map
+  powers off a healthy standby and leaves the old primary running.
 
   Hunts also show what clients need: without `socket_timeout`, a client whose server freezes and is
   then reset waits for its reply forever.
@@ -47,6 +47,8 @@ hunt:                             # no fault targets Patroni alone
 observe:
   - failover.count == 1
 
+base:
+  title: Patroni's lease alone
 variants:
   watchdog:
     title: A watchdog resets the host whose Patroni is frozen

@@ -4,9 +4,9 @@ lesson: |
   A standby that is more than maximum_lag_on_failover behind the leader's last published position
   does not take part in the election: "My wal position exceeds maximum replication lag". If that
   applies to all standbys, there is no leader until the old one returns or an operator decides, and
-  nothing is lost. A generous limit restores writes after half a minute and gives up the WAL that
-  the standby lacked. The limit bounds the loss only up to the last published position. Commits
-  after that, for up to one loop_wait, are lost in addition.
+  nothing is lost. A generous limit restores writes within 45 s and gives up the WAL that the
+  standby lacked. The limit bounds the loss only up to the last published position. Commits after
+  that, for up to one loop_wait, are lost in addition.
 seed: 3
 duration: 100s
 warmup: 5s
@@ -41,6 +41,8 @@ expect:
   - commits.lost == 0
   - outage.write > 45s
 
+base:
+  title: The standbys lag by more than the limit
 variants:
   generous:
     title: Up to 100 MB of lag is allowed

@@ -49,6 +49,8 @@ claims:
     source: https://github.com/hapostgres/pg_auto_failover/issues/997
     expect: [latency.write.max > 75s]
 
+base:
+  title: pg_auto_failover
 variants:
   patroni:
     title: The same under Patroni

@@ -3,14 +3,13 @@ title: Failover time on RDS and Aurora depends on what the instances share
 lesson: |
   The control plane must first detect the failure. What follows depends on what the instances share.
   The standby of an RDS Multi-AZ instance has a copy of the volume but does not run Postgres: the
-  copy is handed over and Postgres starts with crash recovery, which takes 27 s. Clients are back 79
-  s after the failure, and 1.5 GB of WAL to replay adds about 15 s. In a Multi-AZ cluster a reader
-  is promoted in 0.1 s, for 18 s in total. In Aurora a reader restarts on the shared volume, for 30
-  s in total.
+  copy is handed over and Postgres starts with crash recovery, which takes longer the more WAL there
+  is to replay. In a Multi-AZ cluster a running reader is promoted at once, for a total under 35 s.
+  In Aurora a reader restarts on the shared volume, for a total under 30 s.
 
-  Amazon publishes only the total, 60 to 120 s for an instance. The model attributes the 51 s that
-  the other steps do not explain to detection. For the other two services, detection takes 16 s
-  here.
+  Amazon publishes only the total, 60 to 120 s for an instance. The model attributes the time that
+  the other steps do not explain to detection. For the other two services, detection is much
+  shorter.
 
   A hung Postgres is not treated as dead: its host still responds, so it gets a minute to recover.
 
@@ -83,6 +82,8 @@ claims:
     fact_source: Amazon RDS API Reference, FailoverDBCluster
     by_construction: the model's failover times are parameters taken from the vendor's figures
 
+base:
+  title: RDS Multi-AZ instance
 variants:
   cluster:
     title: RDS Multi-AZ DB cluster

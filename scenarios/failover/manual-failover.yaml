@@ -2,14 +2,14 @@ name: manual-failover
 title: A manual failover at 3 am takes as long as the on-call engineer needs
 lesson: |
   The primary's host dies at night, and there is no HA manager. Monitoring detects it at once and,
-  as alerts usually do, waits a minute before it pages. The rest of the 14 minutes is manual work:
-  11 minutes until the first command (the quick end of the usual 10 to 30), then a DNS change, and
-  the wait for cached copies of the record to expire. The promotion itself takes 0.07 s. With
-  Patroni the same failure costs 34 s.
+  as alerts usually do, waits a minute before it pages. The rest of the outage is manual work: 10 to
+  30 minutes until the first command, then a DNS change, and the wait for cached copies of the
+  record to expire. The promotion itself takes a moment. With Patroni the same failure costs less
+  than 45 s.
 
-  There is no fencing either. In `the-old-one-boots` the engineer is awake and promotes the standby
-  within 5 minutes. Then the dead host regains power, and the service manager starts Postgres as a
-  second primary. For 4 minutes every application that still reaches it can write there, until the
+  There is no fencing either. In `the-old-one-boots` the engineer is awake and restores writes
+  within 6 minutes. Then the dead host regains power, and the service manager starts Postgres as a
+  second primary. For minutes, every application that still reaches it can write there, until the
   pager fires again and the engineer rewinds it.
 seed: 10
 duration: 16min
@@ -48,6 +48,8 @@ claims:
     expect: [failover.race.mean > 10min, failover.race.mean < 30min]
     by_construction: the scenario sets the response time to 10 to 30 minutes
 
+base:
+  title: An engineer is paged at night
 variants:
   patroni:
     title: The same with Patroni

@@ -4,10 +4,10 @@ lesson: |
   A zone is isolated with the primary and its clients. They keep writing until Patroni's lease
   expires, and no other server ever receives those writes. When the network heals, the old primary
   must discard them before it can follow the new one. pg_rewind reads its WAL since the last common
-  checkpoint, then copies the pages that this WAL changed and the new primary's whole pg_wal. Here
-  that takes 9 s for 10 MB of diverged WAL, regardless of the database size. Without pg_rewind all 3
-  GB are copied after a checkpoint, which takes 80 s, or hours for a terabyte. Meanwhile the cluster
-  has one standby fewer: for 36 s or 107 s from the start of the partition (`redundancy.reduced`).
+  checkpoint, then copies the pages that this WAL changed and the new primary's whole pg_wal. That
+  time follows the amount of WAL, regardless of the database size. Without pg_rewind the whole
+  database is copied after a checkpoint, which takes several times as long here, and hours for a
+  terabyte. Meanwhile the cluster has one standby fewer (`redundancy.reduced`).
 
   pg_rewind needs that WAL, and the checkpoint at the end of every shutdown and recovery removes
   older segments. Patroni's `wal_keep_size` of 128 MB usually preserves it.
@@ -50,6 +50,8 @@ expect:
   - servers.pg1.basebackup.count == 0
   - redundancy.reduced < 120s
 
+base:
+  title: pg_rewind
 variants:
   reinit:
     title: Without pg_rewind the whole database is copied

@@ -2,17 +2,17 @@ name: pg-auto-failover
 title: pg_auto_failover waits for a dead primary to demote itself
 lesson: |
   The primary's host dies. The monitor declares it dead after 20 s without a report and three failed
-  checks (27 s). It promotes the standby at once, but read-only: the old primary may still be
-  running, so it gets `primary_demote_timeout`, 30 s, to stop. Writes resume after 57 s, and no
-  commit is lost because replication is synchronous. The `jobs` clients ask for `primary` instead of
+  checks. It promotes the standby at once, but read-only: the old primary may still be running, so
+  it gets `primary_demote_timeout`, 30 s, to stop. Writes resume after 50 to 65 s, and no commit is
+  lost because replication is synchronous. The `jobs` clients ask for `primary` instead of
   `read-write`, reach the new primary at once, and get only errors (25006) for those 30 s.
 
   `isolated` shows what the 30 s are for. A primary that reaches no other node stops itself 20 s
   after it last saw a standby. But a disconnected standby stays in pg_stat_replication until
-  `wal_sender_timeout`, another 30 s. That makes 50 s, with 7 s to spare. If the primary loses the
-  monitor first and its standby 20 s later (`in-two-steps`), the margin is too small and there are
-  two primaries for 9 s. Only synchronous replication then keeps the old one from acknowledging
-  commits.
+  `wal_sender_timeout`, another 30 s. That makes 50 s, with only seconds to spare. If the primary
+  loses the monitor first and its standby 20 s later (`in-two-steps`), the margin is too small and
+  there are two primaries for over 5 s. Only synchronous replication then keeps the old one from
+  acknowledging commits.
 
   If the monitor itself is down (`no-monitor`), the cluster keeps running but cannot fail over.
 seed: 11
@@ -55,6 +55,8 @@ claims:
     source: https://github.com/hapostgres/pg_auto_failover/issues/575
     expect: [clients.jobs.errors.25006 > 0]
 
+base:
+  title: The primary's host dies
 variants:
   isolated:
     title: The primary is isolated and stops itself

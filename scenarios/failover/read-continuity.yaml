@@ -2,10 +2,10 @@ name: read-continuity
 title: While the leader is down, writes stop but reads continue
 lesson: |
   The leader's host dies. Writes stop until the leader key expires, a standby takes it and the load
-  balancer notices: 36 s with Patroni's defaults, 26 s with a ttl of 20 s. Clients that read from
-  standbys hardly notice. Those whose standby is promoted are disconnected once, when the load
-  balancer removes it from the replica list, and reconnect to the other standby; a few reads out of
-  thousands fail. Clients that read from the leader are down as long as the writers.
+  balancer notices: 30 to 45 s with Patroni's defaults, and 15 to 30 s with a ttl of 20 s. Clients
+  that read from standbys hardly notice. Those whose standby is promoted are disconnected once, when
+  the load balancer removes it from the replica list, and reconnect to the other standby; a few
+  reads out of thousands fail. Clients that read from the leader are down as long as the writers.
 seed: 89
 duration: 55s
 warmup: 2s
@@ -43,6 +43,8 @@ expect:
   - outage.write > 30s                               # ttl minus up to one loop_wait
   - outage.write < 45s
 
+base:
+  title: Reads go to the standbys, with the default ttl
 variants:
   short-ttl:
     title: A ttl of 20 s

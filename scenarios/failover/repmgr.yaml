@@ -2,19 +2,19 @@ name: repmgr
 title: repmgr promotes a standby but does not fence the old primary
 lesson: |
   The primary's host dies. The standby's repmgrd tries to reach it 6 times at 10 s intervals,
-  confirms that it can see the witness, and promotes its server. Writes are down for 66 s. Then the
-  host regains power, and the service manager starts Postgres as a primary again. No lease, watchdog
-  or vote tells it that it has been replaced. It comes first in the applications' connection string,
-  so all new connections write there, and those writes are lost when an operator runs `repmgr node
-  rejoin`.
+  confirms that it can see the witness, and promotes its server. Writes are down for 60 to 75 s.
+  Then the host regains power, and the service manager starts Postgres as a primary again. No lease,
+  watchdog or vote tells it that it has been replaced. It comes first in the applications'
+  connection string, so all new connections write there, and those writes are lost when an operator
+  runs `repmgr node rejoin`.
 
   A primary that is only isolated becomes a second primary at once (`isolated`). The quorum decides
   which standby may be promoted, but does not stop the old primary. `child_nodes_disconnect_command`
   can: it runs a script that stops a primary without standbys. With the defaults that takes
-  `wal_sender_timeout` plus 30 s, so there are still two primaries for 25 s (`child-nodes`). If the
-  witness is next to the primary, a standby that sees neither does not promote. Nor does a standby
-  in another `location` than the primary (`two-regions`). Nothing is lost, and half of the clients
-  wait until the network heals.
+  `wal_sender_timeout` plus 30 s, so there are still two primaries for 10 to 40 s (`child-nodes`).
+  If the witness is next to the primary, a standby that sees neither does not promote. Nor does a
+  standby in another `location` than the primary (`two-regions`). Nothing is lost, and half of the
+  clients wait until the network heals.
 
   HAProxy with the standby as `backup` does no better: the old primary passes its checks again, and
   all clients are routed back to it (`balancer`). With a stick table and `stick on dst`, every
@@ -73,6 +73,8 @@ claims:
     expect: [promotions.count == 0, split_brain.duration == 0s]
     by_construction: the model's repmgr has this rule for locations
 
+base:
+  title: The primary's host dies and boots again
 variants:
   isolated:
     title: The primary is isolated with some of its clients

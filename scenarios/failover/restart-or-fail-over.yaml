@@ -3,9 +3,9 @@ title: Patroni tries to restart a crashed primary for up to five minutes before 
 lesson: |
   When Postgres crashes, Patroni restarts it and keeps the leader key meanwhile. If recovery hangs,
   here on a volume whose flushes take 20 s, the standbys wait for primary_start_timeout (300 s by
-  default) plus up to two loops. With a timeout of 20 s, writes resume after about 25 s. With 0,
-  Patroni releases the key in its next loop. That is the fastest possible failover, but it also
-  happens for every crash that a restart would have fixed in a second.
+  default) plus up to two loops. With a timeout of 20 s, writes resume within 50 s. With 0, Patroni
+  releases the key in its next loop. That is the fastest possible failover, but it also happens for
+  every crash that a restart would have fixed in a second.
 seed: 4
 duration: 120s
 warmup: 5s
@@ -38,6 +38,8 @@ expect:
   - failover.count == 0
   - outage.write > 60s
 
+base:
+  title: The default primary_start_timeout
 variants:
   twenty-seconds:
     title: primary_start_timeout 20 s

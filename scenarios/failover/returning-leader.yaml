@@ -38,6 +38,8 @@ expect:
   - promotions.count == 1
   - commits.lost < 5
 
+base:
+  title: Patroni checks the key's owner
 variants:
   patroni-3-0-2:
     title: Patroni 3.0.2

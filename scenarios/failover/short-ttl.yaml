@@ -3,7 +3,7 @@ title: A ttl of 5 s turns short stalls into failovers and leaves no time for a w
 lesson: |
   A ttl of 5 s detects a dead host in 5 s, but also fails over from a live one whenever the
   hypervisor pauses it for longer. Of pauses of 2, 4 and 8 s, the last causes a failover, after
-  which the old leader runs for another 0.14 s and loses what it wrote. The default of 30 s
+  which the old leader runs for another moment and loses what it wrote. The default of 30 s
   tolerates all three. Since version 3.2, Patroni raises ttl to at least 20 s. A watchdog must fire
   safety_margin (5 s) before the ttl ends. A ttl of 5 s leaves no time, so if a watchdog is
   required, no member can become leader.
@@ -40,9 +40,11 @@ observe:
 expect:
   - failover.count > 0
 
+base:
+  title: A ttl of 5 s
 variants:
   defaults:
-    title: ttl 30, loop_wait 10
+    title: The default ttl and loop_wait
     set: {patroni: {ttl: 30, loop_wait: 10, retry_timeout: 10}}
     expect: [failover.count == 0]
   raised:

@@ -8,7 +8,7 @@ lesson: |
   timeout and only delay the renewal by a second.
 
   With failsafe_mode, clients do not notice that minute, because the Patroni members agree without
-  the DCS. The other remedy is a dedicated disk for etcd; here etcd has one, and it is slow anyway.
+  etcd. The other remedy is a dedicated disk for etcd; here etcd has one, and it is slow anyway.
 seed: 3
 duration: 100s
 warmup: 5s
@@ -54,6 +54,8 @@ claims:
     source: https://github.com/patroni/patroni/issues/1521
     expect: [outage.write > 10s]
 
+base:
+  title: Each fsync takes 4 s
 variants:
   one-second:
     title: Each fsync takes 1 s

@@ -7,7 +7,7 @@ lesson: |
   balancer's checks. When the host dies instead, the key must expire first. When only Postgres
   crashes, Patroni restarts it, with no failover and no loss. A hung Postgres is worse: Patroni's
   loop hangs with it until the key expires, and when Postgres resumes it accepts writes for the
-  0.15 s that the demotion takes.
+  moment that the demotion takes.
 seed: 3
 duration: 100s
 warmup: 5s
@@ -42,6 +42,8 @@ expect:
   - failover.count == 0
   - outage.write < 6s
 
+base:
+  title: A planned switchover
 variants:
   host-dies:
     title: The leader's host loses power

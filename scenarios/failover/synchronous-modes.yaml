@@ -4,12 +4,13 @@ lesson: |
   This scenario runs four failures in four modes.
 
   - The primary dies. `off` loses the last half second and the other modes lose nothing. All accept
-    writes again after half a minute.
+    writes again within 45 s.
   - The synchronous standby dies. `on` waits until its walsender exits and the next loop picks
     another standby. `quorum` already has another.
   - Both standbys die, then the primary dies before they return. `on` and `quorum` had continued
     without protection, and `strict` had stopped all writes. Afterwards no member is eligible in any
-    of them. Only the release after 4.1 keeps the names in /sync in strict mode and can promote one.
+    of them. Only the release after Patroni 4.1 keeps the names in /sync in strict mode and can
+    promote one.
   - The primary dies together with the standby that has its commits. `off` continues without those
     commits. In the other modes the third server is not eligible, and an operator must choose
     between data and availability.
@@ -59,50 +60,63 @@ expect:
   - outage.write < 45s
   - servers.pg3.patroni.refused.synchronous_mode > 0
 
+base:
+  title: Mode on; the primary dies
 variants:
   off:
+    title: Mode off; the primary dies
     set: {patroni.synchronous_mode: off}
     expect: [commits.lost > 0, outage.write < 45s]
   strict:
+    title: Strict mode; the primary dies
     set: {patroni.synchronous_mode_strict: on}
     expect: [commits.lost == 0, outage.write < 45s]
   quorum:
+    title: Quorum mode; the primary dies
     set: {patroni.synchronous_mode: quorum}
     expect: [commits.lost == 0, outage.write < 45s]
   standby-off:
+    title: Mode off; one standby dies
     set: {patroni.synchronous_mode: off, faults: &standby [{at: 30s, power_off: pg2}], duration: 70s}
     observe: [commits.acknowledged > 0]
     expect: [outage.write < 100ms]
   standby-on:
+    title: Mode on; the synchronous standby dies
     set: {faults: *standby, duration: 70s}
     expect: [outage.write > 5s, outage.write < 10s + 10s + 2s]
   standby-strict:
+    title: Strict mode; the synchronous standby dies
     set: {patroni.synchronous_mode_strict: on, faults: *standby, duration: 70s}
     expect: [outage.write > 5s, outage.write < 10s + 10s + 2s]
   standby-quorum:
+    title: Quorum mode; one standby dies
     set: {patroni.synchronous_mode: quorum, faults: *standby, duration: 70s}
     observe: [commits.acknowledged > 0]
     expect: [outage.write < 100ms]
   both-off:
+    title: Mode off; both standbys die, then the primary
     set:
       patroni.synchronous_mode: off
       faults: &both [{at: 30s, power_off: [pg2, pg3], for: 50s}, {at: 65s, power_off: pg1}]
     expect: [servers.pg2.patroni.refused.maximum_lag_on_failover > 0]
   both-on:
+    title: Mode on; both standbys die, then the primary
     set: {faults: *both}
     expect: [servers.pg2.patroni.refused.synchronous_mode > 0]
   both-strict:
+    title: Strict mode; both standbys die, then the primary
     set: {patroni.synchronous_mode_strict: on, faults: *both}
     expect: [servers.pg2.patroni.refused.synchronous_mode > 0, outage.write > 95s]
   both-strict-next:
-    title: The release after Patroni 4.1
+    title: The same in the release after Patroni 4.1
     set: {patroni.version: '4.2', patroni.synchronous_mode_strict: on, faults: *both}
     expect: [failover.count == 1, commits.lost == 0]
   both-quorum:
+    title: Quorum mode; both standbys die, then the primary
     set: {patroni.synchronous_mode: quorum, faults: *both}
     expect: [failover.count == 0]
   pair-off:
-    title: The primary dies together with the standby that has its commits
+    title: Mode off; the primary and one standby die together
     set:
       patroni.synchronous_mode: off
       duration: 80s
@@ -111,9 +125,11 @@ variants:
         - {at: 30.5s, power_off: [pg1, pg2]}
     expect: [failover.count == 1, commits.lost > 0]
   pair-on:
+    title: Mode on; the primary and its synchronous standby die together
     set: {faults: *pair, duration: 80s}
     expect: [failover.count == 0, servers.pg3.patroni.refused.synchronous_mode > 0]
   pair-quorum:
+    title: Quorum mode; the primary and one standby die together
     set: {patroni.synchronous_mode: quorum, faults: *pair, duration: 80s}
     expect: [failover.count == 0]
   strict-cancelled:

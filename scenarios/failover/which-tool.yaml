@@ -5,14 +5,15 @@ lesson: |
   other clients (`far`) down, and what is lost? Each tool runs with its defaults, and Patroni also
   in synchronous mode.
 
-  - Patroni: 26 s. The old primary demotes itself 13 s into the partition, when it cannot renew its
-    lease. Commits that it acknowledged until then are lost, unless replication is synchronous.
-  - pg_auto_failover: 52 s, of which 30 s are reserved for the old primary to stop. Nothing is lost.
-  - repmgr: 68 s. Nothing stops the old primary. Its clients (`near`) keep writing and lose all of
-    those commits, including the ones after the network heals.
+  - Patroni: under 45 s. The old primary demotes itself when it cannot renew its lease. Commits that
+    it acknowledged until then are lost, unless replication is synchronous.
+  - pg_auto_failover: 50 to 65 s, of which 30 s are reserved for the old primary to stop. Nothing is
+    lost.
+  - repmgr: 60 to 75 s. Nothing stops the old primary. Its clients (`near`) keep writing and lose
+    all of those commits, including the ones after the network heals.
   - Manual failover: 5 min. The pager fires after one minute, and the partition heals before the
     engineer can act, so there is never a second primary. If the host had died, the outage would be
-    14 min (`manual-failover`).
+    longer (`manual-failover`).
 seed: 14
 duration: 7min
 warmup: 10s
@@ -45,6 +46,8 @@ expect:
   - commits.lost > 0
   - split_brain.duration == 0s
 
+base:
+  title: Patroni with asynchronous replication
 variants:
   patroni-sync:
     title: Patroni with synchronous_mode

@@ -5,7 +5,7 @@ lesson: |
   with Postgres and Patroni in it.
 
   1. Predict how long the cluster has no leader, then run the scenario.
-  2. Compare `pgherd at lab-patroni 25s 'patronictl list'` with the same at 65s.
+  2. Compare `pgherd at lab-patroni 25s 'patronictl list'` with the same at `65s`.
   3. `pgherd explain lab-patroni` shows where the time goes. Why is the variant `switchover` so
      much faster?
 seed: 250
@@ -37,6 +37,8 @@ faults:
 observe: [failover.count == 1]
 expect: [outage.write > 20s, outage.write < 45s, split_brain.duration == 0s]
 
+base:
+  title: The leader's container is killed
 variants:
   switchover:
     title: An operator hands the leader's role to pg2

@@ -38,6 +38,8 @@ workload:
 observe: [pgbouncer.pool.active.max + pgbouncer.pool.waiting.max >= 500]
 expect: [errors == 0, servers.primary.connections.max <= 10, throughput.tps > 0.9 * 500 / 400ms]
 
+base:
+  title: In transaction mode
 variants:
   direct:
     title: Without the pooler

@@ -39,6 +39,8 @@ workload:
 observe: [reads.total > 50, servers.replica.connections.max > 0]
 expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
 
+base:
+  title: Reads go to the primary for 5 s after a write
 variants:
   no-window:
     title: Every read goes to the standby

@@ -7,7 +7,7 @@ lesson: |
   1. Predict the median and the 99th percentile of that delay, then run the scenario.
   2. Look at the standbys with `pgherd at lab-streaming 5s pg_stat_replication`.
   3. Add `--variant delayed`. Which of the four positions falls behind, and by how many bytes? An
-     LSN `X/Y` is the byte position X * 2^32 + Y, with both parts in hexadecimal.
+     LSN `X/Y` is the byte position `X * 2^32 + Y`, with both parts in hexadecimal.
   4. In the variant `mixed`, which table is written most, and which statement takes the most time?
      Look at pg_stat_user_tables and pg_stat_statements.
 seed: 247
@@ -37,6 +37,8 @@ expect:
   - servers.replica1.replication.visibility_delay.max < 1s
   - servers.replica2.replication.visibility_delay.max < 1s
 
+base:
+  title: Both standbys keep up
 variants:
   delayed:
     title: The second standby replays 2 s late

@@ -8,7 +8,7 @@ lesson: |
 
   Lookups by key are therefore no reason to partition. What grows with a table is the work that
   reads all of it: vacuum, index builds and dumps. A small table fits in memory; with a cold cache
-  it reads the same two pages as the large one. Without the index, a lookup takes over 0.3 s.
+  it reads the same two pages as the large one. Without the index, a lookup scans the whole table.
 seed: 43
 duration: 3s
 warmup: 1s
@@ -44,6 +44,8 @@ expect:                                       # three index levels and the heap 
   - transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean == 4
   - transactions.look.latency.p99 < 1ms
 
+base:
+  title: Ten million rows in memory
 variants:
   ten-million-cold:
     title: Ten million rows with a cold cache
@@ -53,13 +55,13 @@ variants:
       - transactions.look.buffers_read.mean < 2
       - transactions.look.latency.p99 < 1ms
   ten-billion:
-    title: Ten billion rows, 660 GB with the index, on 4 GB of memory
+    title: Ten billion rows on 4 GB of memory
     set:
       workload.statistics.supply_deliveries.rows: 10000M
       workload.transactions.look: |
         \set id random(1, 10000000000)
         SELECT amount FROM supply_deliveries WHERE id = :id;
-    expect:                # five levels; the clock sweep keeps 70 % of the one above the leaves
+    expect:                # five levels; the clock sweep keeps most of the one above the leaves
       - transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean == 6
       - transactions.look.buffers_read.mean > 2.2
       - transactions.look.buffers_read.mean < 2.4

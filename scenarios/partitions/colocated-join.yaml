@@ -72,6 +72,8 @@ expect:                                       # version 15: 1.4 to 1.8 times; 3,
   - servers.main.temporary.bytes > 0.75 * 3089 * 8192
   - servers.main.temporary.bytes < 1.25 * 3089 * 8192
 
+base:
+  title: enable_partitionwise_join = on
 variants:
   aligned-alone:
     title: Only the aligned tables are joined

@@ -3,7 +3,7 @@ title: A waiting DETACH PARTITION blocks every writer behind it
 lesson: |
   A report reads the partitioned table for three seconds. DETACH PARTITION needs an exclusive lock
   and queues behind the report. Every later insert queues behind the DETACH, although it does not
-  conflict with the report, so writes stop for two seconds.
+  conflict with the report, so writes stop until the report ends.
 
   DETACH PARTITION ... CONCURRENTLY (version 14 and later) takes a lock that allows reads and
   writes. It still waits for the report, and locks the partition only when no query uses it. It is
@@ -57,6 +57,8 @@ expect:
   - transactions.place.latency.max > 1.9s
   - waits.Lock.relation > 0.1
 
+base:
+  title: A plain DETACH PARTITION
 variants:
   concurrently:
     title: DETACH PARTITION ... CONCURRENTLY

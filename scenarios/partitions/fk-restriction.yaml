@@ -8,9 +8,9 @@ lesson: |
   detached nor dropped; to check that, DETACH scans all payments and blocks new ones meanwhile.
 
   The running cost is the check. Each payment looks up its order and locks it FOR KEY SHARE. That
-  takes a new plan for the one partition, three pages, and a WAL record for the lock, which adds
-  half to the payment's own WAL. Deleting a customer costs more: Postgres searches for that
-  customer's payments, and without an index on the column it scans all of them.
+  takes a new plan for the one partition, an index lookup, and a WAL record for the lock, which adds
+  to the payment's own WAL. Deleting a customer costs more: Postgres searches for that customer's
+  payments, and without an index on the column it scans all of them.
 seed: 54
 duration: 3s
 warmup: 500ms
@@ -65,6 +65,8 @@ expect:                                       # INSERT, its index entry, LOCK, C
   - transactions.pay.errors == 0
   - servers.main.wal.records / commits.acknowledged > 3.9
 
+base:
+  title: With the foreign key
 variants:
   without:
     title: Without the foreign key

@@ -62,6 +62,8 @@ expect:                                       # 157 rows of 52 bytes per page: 6
   - servers.main.tables.events_2024_11.xid_age.end < 1000
   - servers.main.tables.events_2024_10.xid_age.end > 149999999
 
+base:
+  title: A job freezes the finished month
 variants:
   forced:
     title: 200 million transactions have passed, and one month was already frozen

@@ -41,6 +41,8 @@ expect:
   - servers.main.tables.orders_2.live_tuples.end > 900
   - servers.main.tables.orders_3.live_tuples.end > 900
 
+base:
+  title: By hash, with consecutive keys
 variants:
   regions:
     title: By region, with a default partition for unlisted regions

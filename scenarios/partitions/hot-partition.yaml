@@ -6,8 +6,8 @@ lesson: |
   rows, and its index pass reads the whole index.
 
   With monthly partitions the work is confined to the newest one. It fits in shared buffers and is
-  vacuumed often, because 0.2 of 25,000 rows is soon reached. The other eleven are neither read nor
-  vacuumed, and none of their pages are in memory.
+  vacuumed often, because its threshold, a share of its own rows, is soon reached. The other eleven
+  are neither read nor vacuumed, and none of their pages are in memory.
 seed: 48
 duration: 8s
 warmup: 1s
@@ -61,6 +61,8 @@ expect:
   - servers.main.tables.orders_2024_12.buffered_bytes > 0.9 * servers.main.tables.orders_2024_12.bytes.end
   - servers.main.tables.orders_2024_11.buffered_bytes == 0
 
+base:
+  title: Monthly partitions
 variants:
   one-table:
     title: The same in one table

@@ -57,9 +57,11 @@ expect:
   # creating a chunk costs as much as a partition (0.5 ms, measured) plus the commit; allow for two
   - latency.write.max < 5ms
 
+base:
+  title: Chunks of one day
 variants:
   weeks:
-    title: Chunks of seven days
+    title: Chunks of one week
     set:
       workload.partitions.conditions.to: 2025-01-01 00:00:07
       workload.partitions.conditions.chunk_time_interval: 7 seconds

@@ -5,7 +5,7 @@ lesson: |
   compressed, as a policy would do after fourteen days: the rows of each device, in time order, in
   batches of up to a thousand, column by column. Only one in a thousand row headers, line pointers
   and index entries remains. Timestamps at regular intervals take almost no space, and integers in a
-  small range take a byte and a half. A report that reads everything reads a sixteenth of the pages.
+  small range take little more. A report that reads everything reads a small fraction of the pages.
 
   A late row for a compressed day is stored uncompressed and costs no more than any other insert.
   The cost comes with the next compression: for each late row, a batch of a thousand rows is read,
@@ -104,6 +104,8 @@ expect:
   - servers.main.tables.conditions.live_tuples.end > 1400000
   - transactions.report.buffers_hit.mean + transactions.report.buffers_read.mean > 10 * transactions.report_after.buffers_hit.mean
 
+base:
+  title: 200 devices with integer measurements
 variants:
   many-devices:
     title: 20,000 devices with one segment and ten rows a day each

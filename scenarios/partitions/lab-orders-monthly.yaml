@@ -55,6 +55,8 @@ expect:
   - servers.main.tables.orders_2025_01.live_tuples.end > 400
   - transactions.rotate.latency.max < 100ms
 
+base:
+  title: The next January is attached in time
 variants:
   forgotten:
     title: The next January is never attached

@@ -10,7 +10,7 @@ lesson: |
   partition. If it finds one, ATTACH fails until the rows are moved.
 
   In `too-late`, February is attached when the default partition already holds three seconds of it.
-  ATTACH fails with 23514, and February's rows keep going to the default partition.
+  ATTACH fails with error 23514, and February's rows keep going to the default partition.
 
   pg_partman creates partitions in advance (`premake`, 4 by default), so its job can fail for that
   many periods before it matters. See `pg-partman-rotation`.
@@ -58,6 +58,8 @@ expect:
   - outage.write > 2.8s
   - servers.main.tables.events_2025_02.live_tuples.end > 300
 
+base:
+  title: February is attached late, without a default partition
 variants:
   default-partition:
     title: With a default partition

@@ -1,10 +1,9 @@
 name: monolith-vacuum
 title: How much VACUUM reads of a single table and of a partitioned one
 lesson: |
-  4,000 of 2 million rows have been updated. They are spread over the whole table, on one page in
-  three. VACUUM skips all-visible pages only in runs of 32 or more, so it reads nearly the whole
-  table and then the whole index, however little there is to clean. Its duration grows with the size
-  of the table.
+  A few thousand of 2 million rows have been updated. They are spread over the whole table. VACUUM
+  skips all-visible pages only in runs of 32 or more, so it reads most of the table and then the
+  whole index, however little there is to clean. Its duration grows with the size of the table.
 
   The visibility map is what saves work: of an unchanged table, VACUUM reads only the last page.
   With monthly partitions, where changes go to the last month, it reads that month and one page of
@@ -45,6 +44,8 @@ expect:                                       # 185 rows of 44 bytes per page: 1
   - servers.main.tables.orders.vacuum_pages > 0.8 * 10811
   - servers.main.tables.orders.dead_tuples.end == 0
 
+base:
+  title: One table with scattered changes
 variants:
   unchanged:
     title: No row has changed

@@ -7,7 +7,7 @@ lesson: |
   partitions already exist. `premake` is the time that you have to notice a dead job.
 
   In `lapsed` the job is down for longer. After the last partition ends, every insert fails with
-  23514 until the job runs again and catches up.
+  error 23514 until the job runs again and catches up.
 
   In `too-late` the job is down so long that three more partitions do not reach the present.
   pg_partman takes the present from the newest row, not from the clock, and no new row can be
@@ -68,9 +68,11 @@ expect:
   - transactions.maintain.errors == 0
   - servers.main.tables.events_2025_01_01_000008.live_tuples.end > 150
 
+base:
+  title: The job returns before the partitions run out
 variants:
   lapsed:
-    title: The job returns after three seconds without a partition
+    title: The job returns after the partitions have run out
     set: {workload.clients.job_again.starts: 13s}
     expect:
       # from 10 to 13 s at 100 per second: 300, within four standard deviations

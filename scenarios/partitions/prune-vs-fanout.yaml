@@ -3,8 +3,8 @@ title: A query with the partition key, and one without
 lesson: |
   Both queries find the orders of one customer. The first names the month, so Postgres plans, locks
   and reads one partition of 24. The second does not, so each of the 24 is planned, locked with both
-  of its indexes, and searched, although most have few or no matching rows. With 24 partitions that
-  is a fifth of a millisecond of planning and reading, and it grows with every partition.
+  of its indexes, and searched, although most have few or no matching rows. That cost grows with
+  every partition.
 
   Up to version 17 a backend has 16 fast-path lock slots, which need no shared lock table. 24
   partitions with two indexes need 73 locks, so most of them go to the shared table.
@@ -50,6 +50,8 @@ observe:
 expect:
   - transactions.without_key.latency.p50 > 1.5 * transactions.with_key.latency.p50
 
+base:
+  title: 24 monthly partitions
 variants:
   weeks:
     title: 105 weekly partitions

@@ -4,9 +4,9 @@ lesson: |
   All variants remove the same 100,000 rows of one month while 200 inserts per second continue.
 
   DELETE marks each row. It writes a WAL record per row and, after a checkpoint, a full-page image
-  per page: 10 MB here. The file keeps its size, with 100,000 dead rows, and vacuum has to read and
-  write all of it again, with every index. DETACH and DROP write 100 kB of catalog changes, and the
-  file is removed at commit. The standby repeats the work: it lags by about 40 ms after the DELETE,
+  per page: over 8 MB here. The file keeps its size, with 100,000 dead rows, and vacuum has to read
+  and write all of it again, with every index. DETACH and DROP write only catalog changes, and the
+  file is removed at commit. The standby repeats the work: it lags by over 20 ms after the DELETE,
   and no more than usual after the DROP. An eager autovacuum removes the dead rows within seconds,
   but adds to the WAL.
 
@@ -54,9 +54,11 @@ expect:
   - servers.main.tables.events_2024_01.dead_tuples.end > 98000
   - servers.main.tables.events_2024_01.heap_bytes.end > 4MB
   - latency.write.p99 < 1s
-  - servers.standby.replication.replay_lag.max > 20ms   # 100,000 records take 40 ms to replay,
+  - servers.standby.replication.replay_lag.max > 20ms   # 100,000 records take tens of ms to replay,
   - servers.standby.replication.replay_lag.max < 200ms  # partly while they are still being written
 
+base:
+  title: DELETE
 variants:
   drop:
     title: DETACH PARTITION and DROP TABLE

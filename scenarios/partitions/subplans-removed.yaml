@@ -5,9 +5,9 @@ lesson: |
   of 16 and is rebuilt for every execution. Or one generic plan serves all values: it contains all
   16 partitions, and execution removes the ones that the value rules out. EXPLAIN shows this as
   "Subplans Removed: 15". Both plans read one partition, but the generic plan still locks all of
-  them: 18 locks, of which 16 use the fast path. Postgres stays with custom plans here, because a
-  plan for 16 partitions looks more expensive than planning. plan_cache_mode = force_generic_plan
-  selects the generic plan.
+  them, which takes more locks than the fast path holds. Postgres stays with custom plans here,
+  because a plan for 16 partitions looks more expensive than planning. plan_cache_mode =
+  force_generic_plan selects the generic plan.
 
   Pruning at execution time came with version 11. Version 10 pruned only for constants, and its
   generic plan read all 16 partitions. So does any version with enable_partition_pruning off.
@@ -47,6 +47,8 @@ expect:
   - transactions.look.partitions_scanned.min == 1
   - transactions.look.partitions_scanned.max == 1
 
+base:
+  title: A custom plan for each value
 variants:
   constants:
     title: The value is a literal in the statement

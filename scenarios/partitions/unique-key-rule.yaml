@@ -49,6 +49,8 @@ expect:                                       # at least two pages of each index
   - transactions.register.partitions_scanned.mean == 24
   - transactions.register.buffers_hit.mean > 24 * 2
 
+base:
+  title: 24 partitions, checked before each insert
 variants:
   one-table:
     title: One table with a unique index

@@ -7,9 +7,9 @@ lesson: |
   entry in every index. All of it goes through the WAL to the standby, and the disk holds both
   copies until the old table is dropped.
 
-  Here 60,000 rows in twelve months take 5 MB and write 9 MB of WAL, and the cost grows linearly
-  with the rows. Rows written meanwhile go to the old table and are missing from the copy, so the
-  application must write to both tables or stop.
+  Here 60,000 rows in twelve months write more WAL than the new table and its index take, and the
+  cost grows linearly with the rows. Rows written meanwhile go to the old table and are missing from
+  the copy, so the application must write to both tables or stop.
 
   Copying month by month (`by-month`) takes as long and writes as much, but each transaction is
   short. No snapshot holds back vacuum for the whole time, and a failed month can be repeated alone.
@@ -68,6 +68,8 @@ expect:
   # rows inserted during the run are in the old table, not in the copy
   - servers.main.tables.events.live_tuples.end > servers.main.tables.events_plain.live_tuples.end
 
+base:
+  title: All rows are copied in one transaction
 variants:
   by-month:
     title: One transaction per month

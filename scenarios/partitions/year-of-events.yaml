@@ -74,6 +74,8 @@ expect:                                       # 70 rows per page: 4,762 pages pe
   - servers.main.tables.events_2024_01.bytes.end == 0
   - servers.main.tables.events_2024_12.bytes.end < 1.01 * servers.main.tables.events_2024_02.bytes.end
 
+base:
+  title: Monthly partitions
 variants:
   one-table:
     title: The same in one table

@@ -1,15 +1,15 @@
 name: pool-modes
 title: Transaction pooling shares connections, and breaks whatever outlives a transaction
 lesson: |
-  50 clients share a pool of 10. In transaction mode all are served, about 1,000 transactions per
-  second. In session mode the first ten keep their connections, even while idle, and the other 40
-  wait. Statement mode serves single statements, and disconnects a client that sends BEGIN.
+  50 clients share a pool of 10. In transaction mode all are served. In session mode the first ten
+  keep their connections, even while idle, and the other 40 wait. Statement mode serves single
+  statements, and disconnects a client that sends BEGIN.
 
   In transaction mode, consecutive statements outside a transaction block can run on different
   backends. Temporary tables, advisory locks, SET and LISTEN stay on the backend, where another
-  client finds them. The `broken` metrics count these cases: thousands in two seconds in
-  `session-state`, and none in session mode. A test with one client counts none either, because that
-  client always gets the same backend. Test a pooler under concurrent load.
+  client finds them. The `broken` metrics count these cases: many in `session-state`, and none in
+  session mode. A test with one client counts none either, because that client always gets the same
+  backend. Test a pooler under concurrent load.
 seed: 123
 duration: 3s
 warmup: 1s
@@ -36,6 +36,8 @@ workload:
 observe: [servers.main.connections.max <= 10]
 expect: [errors == 0, throughput.tps > 0.9 * 50 / 50ms]
 
+base:
+  title: Transaction mode
 variants:
   session:
     title: Session mode serves the first ten clients only

@@ -1,14 +1,14 @@
 name: pool-sizing
 title: Once the server is busy, a larger pool only moves the queue into it
 lesson: |
-  600 clients send transactions that need 2 ms of CPU and hold their connection for about 4 ms, so
-  each connection can serve 235 per second. Two connections give 470 per second and four give 940,
-  with the server half idle: the pool is the bottleneck. Eight give 1,580, and sixteen, four per
-  core, give 1,800 with the CPU full.
+  600 clients send transactions that need 2 ms of CPU and hold their connection for the round trips
+  and the commit as well. With two or four connections the server is partly idle, and throughput
+  follows the size of the pool: the pool is the bottleneck. Eight gain less, and sixteen, four per
+  core, fill the CPU.
 
-  A pool of 500 gives 1,780: no more for thirty times the backends. The queue has moved from the
-  pooler to the server's CPUs, and the 99th percentile of latency rises from 0.34 s to 0.74 s. So
-  waiting clients (`cl_waiting`) call for a larger pool only while the server has capacity left.
+  A pool of 500 gives no more. The queue has moved from the pooler to the server's CPUs, and the
+  99th percentile of latency rises. So waiting clients (`cl_waiting`) call for a larger pool only
+  while the server has capacity left.
 seed: 128
 duration: 2s
 warmup: 1s
@@ -43,6 +43,8 @@ workload:
 observe: [pgbouncer.pool.waiting.min > 0]
 expect: [throughput.tps > 0.8 * 4 / 2ms]
 
+base:
+  title: Four connections per core
 variants:
   two:
     title: Half a connection per core

@@ -1,12 +1,13 @@
 name: pooler-failover
 title: A pooler can lengthen a failover, or hide a switchover from its clients
 lesson: |
-  The primary loses power, and HAProxy routes to the new one 23 s later. A PgBouncer in front of
-  HAProxy makes the outage 30 s: after a failed server login it waits for `server_login_retry`, 15
-  s, before the next. With a retry of 1 s the outage is 24 s. With one PgBouncer per database host
-  behind HAProxy it is 23 s, but clients get errors instead of waiting in the pool.
+  The primary loses power, and HAProxy routes to the new one after the failover. A PgBouncer in
+  front of HAProxy lengthens the outage: after a failed server login it waits for
+  `server_login_retry`, 15 s, before the next. With a retry of 1 s most of that delay is gone. With
+  one PgBouncer per database host behind HAProxy there is none, but clients get errors instead of
+  waiting in the pool.
 
-  The same delay turns a switchover of 3 s into an outage of 15 s. For planned work, send PAUSE,
+  The same delay turns a short switchover into an outage of over 15 s. For planned work, send PAUSE,
   switch over, point the pooler at the new primary and send RESUME. Clients then wait for as long as
   the pause lasts, here 5 s, and none gets an error.
 seed: 31
@@ -36,6 +37,8 @@ faults:
 observe: [failover.count == 1]
 expect: [outage.write > 2 * 15s, outage.write < 2 * 15s + 2s]
 
+base:
+  title: PgBouncer in front of HAProxy
 variants:
   quick-retry:
     title: server_login_retry is 1 s

@@ -2,12 +2,13 @@ name: prepared-statements
 title: Prepared statements fail in transaction pooling unless the pooler tracks them
 lesson: |
   A named prepared statement exists on one backend. In transaction mode the client's next execution
-  may reach another one and fail with 26000. Behind PgBouncer 1.18, a third of the lookups fail.
+  may reach another one and fail with SQLSTATE 26000. Behind PgBouncer 1.18, many of the lookups
+  fail.
 
   There are two remedies. The driver can send unnamed statements (`prepareThreshold=0` in JDBC): the
-  errors stop, but every lookup is parsed and planned again, which takes 60 % more of the server's
-  CPU time. Or the pooler tracks the statements and prepares them where they are missing. PgBouncer
-  can do so from 1.21, but until 1.24 only if `max_prepared_statements` is set. Odyssey needs
+  errors stop, but every lookup is parsed and planned again, which takes more of the server's CPU
+  time. Or the pooler tracks the statements and prepares them where they are missing. PgBouncer can
+  do so from 1.21, but until 1.24 only if `max_prepared_statements` is set. Odyssey needs
   `pool_reserve_prepared_statement`. Neither tracks the SQL commands PREPARE and EXECUTE.
 
   A pool inside the application keeps each connection's backend, so named statements work in it,
@@ -35,6 +36,8 @@ workload:
 observe: [servers.main.connections.max > 1]
 expect: [errors.26000 + errors.42P05 > 0]
 
+base:
+  title: Named statements behind PgBouncer 1.18
 variants:
   unnamed:
     title: The driver uses unnamed statements, as with prepareThreshold=0
@@ -112,7 +115,7 @@ claims:
     source: common advice
     variant: driver-pool
     expect: [errors == 0, throughput.tps > 0]
-    fact: docs/pooling.md gives the protocol for drivers of seven languages
+    fact: A client group's protocol key says whether its driver prepares statements
     by_construction: without a pooler, a connection never changes its backend
   - id: D231-both-pools
     says: The application's own pool does not protect named statements from transaction pooling

@@ -2,14 +2,15 @@ name: serverless-spike
 title: 5,000 functions that each open a connection need transaction pooling
 lesson: |
   5,000 functions each connect, run a query, call another service for a second, run another query
-  and disconnect. Together they ask for 2,500 invocations per second. With `max_connections` at 200,
-  about 200 per second succeed and the other connections are rejected with 53300. Raising the limit
-  removes the errors but not the problem: the two cores spend all their time starting and ending
-  backends, and finish fewer than 500 per second.
+  and disconnect. With `max_connections` at 200, about 200 per second succeed and the other
+  connections are rejected with SQLSTATE 53300. Raising the limit removes the errors but not the
+  problem: the two cores spend all their time starting and ending backends, and finish only a
+  fraction of the invocations.
 
-  PgBouncer in transaction mode serves all 2,500 per second with 10 backends and 8 % of the server's
-  CPU, because a function holds a backend only during its queries. In session mode, the default,
-  each function keeps its backend during the call, and the same pool serves 10 per second.
+  PgBouncer in transaction mode serves all of them with 10 backends and a small share of the
+  server's CPU, because a function holds a backend only during its queries. In session mode, the
+  default, each function keeps its backend during the call, and the same pool serves at most 10 per
+  second.
 seed: 121
 duration: 5s
 warmup: 3s
@@ -38,6 +39,8 @@ workload:
 observe: [servers.main.connections.max == 200 - 3]
 expect: [errors.53300 > 0, throughput.tps < 1.05 * 200 / 1s]
 
+base:
+  title: Direct connections, with max_connections at 200
 variants:
   higher-limit:
     title: max_connections is raised to 6,000

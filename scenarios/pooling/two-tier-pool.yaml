@@ -1,16 +1,17 @@
 name: two-tier-pool
 title: Application pools and sidecars multiply with the instances; a central pooler caps the total
 lesson: |
-  100 application instances each keep a HikariCP pool of 10. Connected directly, the first 20 use up
-  `max_connections`, and the requests of the others wait for connections that never come. PgBouncer
-  accepts all 1,000 connections and serves them with 50 backends. Its own limit needs the same care:
-  with 200 instances, half find `max_client_conn` reached, and throughput halves.
+  100 application instances each keep a HikariCP pool of 10. Connected directly, the first instances
+  use up `max_connections`, and the requests of the others wait for connections that never come.
+  PgBouncer accepts all 1,000 connections and serves them with 50 backends. Its own limit needs the
+  same care: with 200 instances, half find `max_client_conn` reached, and their requests are not
+  served.
 
-  Under overload a request waits twice, in HikariCP and then for 0.4 s in PgBouncer, so monitor
-  both. Sidecars do not cap the total: each has its own pool, and three of 25 open 75 backends.
+  Under overload a request waits twice, in HikariCP and then in PgBouncer, so monitor both. Sidecars
+  do not cap the total: each has its own pool, and their backends add up.
 
-  The application pool is still useful. Without it, each request pays 3 ms for TCP, TLS and the
-  login to PgBouncer.
+  The application pool is still useful. Without it, each request pays for TCP, TLS and the login to
+  PgBouncer.
 seed: 127
 duration: 5s
 warmup: 3s
@@ -42,6 +43,8 @@ workload:
 observe: [pgbouncer.pool.active.max == 1000]
 expect: [errors == 0, servers.main.connections.max <= 50, throughput.tps > 0.9 * 2000 / 2s]
 
+base:
+  title: The application pools connect to one PgBouncer
 variants:
   direct:
     title: The 100 application pools connect to the server

@@ -1,17 +1,16 @@
 name: why-pool
 title: A pooler saves the server's memory and CPU, but 1,000 light connections work without one
 lesson: |
-  20 application servers with 50 threads each hold 1,000 connections and send 5,000 lookups per
-  second. The server has memory to spare. Through PgBouncer, 11 backends do the same work, and only
-  the clients' `connect` changes.
+  The application servers hold 1,000 connections, each of which sends a lookup about every 200 ms.
+  The server has memory to spare. Through PgBouncer, a few backends do the same work, and only the
+  clients' `connect` changes.
 
-  The pooler saves 1.4 GB of server memory, less than the often quoted 5 to 10 GB, because these
-  backends have small caches. The server's CPU use falls from 12 % to 4 %: context switches take a
-  twenty-fourth of their former time. On PostgreSQL 13 a snapshot also becomes cheaper, 0.2 us
-  instead of 4.7 us; since version 14 it is cheap anyway.
+  The pooler saves server memory, but less than the often quoted 5 to 10 GB, because these backends
+  have small caches. The server's CPU use falls too, because it spends less time on context
+  switches. On PostgreSQL 13 a snapshot also becomes cheaper; since version 14 it is cheap anyway.
 
-  The price is a network hop: a lookup takes 0.45 ms instead of 0.3 ms. More than 100 connections
-  are not in themselves a reason for a pooler.
+  The price is a network hop on every lookup. More than 100 connections are not in themselves a
+  reason for a pooler.
 seed: 116
 duration: 3s
 warmup: 2s
@@ -34,6 +33,8 @@ workload:
 observe: [servers.main.connections.min == 1000]
 expect: [errors == 0, throughput.tps > 0.9 * 1000 / 200ms, servers.main.cpu.switching < 0.1]
 
+base:
+  title: 1,000 direct connections
 variants:
   pooled:
     title: The same clients through PgBouncer with 25 server connections

@@ -9,8 +9,8 @@ lesson: |
 
   The expected bounds follow from the mechanism. The limit counts from when the record was received.
   Replay polls after 1, 2, 4, ... ms and finally once a second, so it can be up to a second late
-  (standby.c: WaitExceedsMaxStandbyDelay). The first page is pruned a few tenths of a second into
-  the report, because the branch row is updated 100 times per second.
+  (standby.c: WaitExceedsMaxStandbyDelay). The first page is pruned early in the report, because the
+  branch row is updated 100 times per second.
 seed: 5
 duration: 95s
 warmup: 5s
@@ -46,6 +46,8 @@ expect:
   - servers.pg2.replication.replay_lag.max > 18s
   - servers.pg2.replication.replay_lag.max < 22s
 
+base:
+  title: The default delay of 30 s
 variants:
   at-once:
     title: max_standby_streaming_delay of 0

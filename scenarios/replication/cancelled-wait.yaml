@@ -42,6 +42,8 @@ expect:
   - commits.lost == 0
   - waits.IPC.SyncRep > 0.3
 
+base:
+  title: Commits keep waiting
 variants:
   query-timeout:
     title: Drivers cancel after half a second

@@ -39,6 +39,8 @@ expect:
   - servers.left.replication.flush_lag.max > servers.middle.replication.flush_lag.max + 0.9ms
   - servers.right.replication.flush_lag.max > servers.middle.replication.flush_lag.max + 0.9ms
 
+base:
+  title: One standby forwards the WAL to two others
 variants:
   star:
     title: All three follow the primary

@@ -48,6 +48,8 @@ expect:
   - waits.IPC.SyncRep > 0.8                          # where sessions spend their time
   - throughput.tps < 16 / 10ms                       # at most one commit per session and round trip
 
+base:
+  title: synchronous_commit = on
 variants:
   "off":
     title: synchronous_commit = off

@@ -63,6 +63,8 @@ expect:
   - servers.pg2.replication.replay_lag.max > 0.9s
   - servers.pg2.replication.replay_lag.max < 1.2s
 
+base:
+  title: A cursor in an open transaction
 variants:
   patient:
     title: Replay waits without a limit, so the standby's readers see stale data

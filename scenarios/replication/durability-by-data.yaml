@@ -54,6 +54,8 @@ expect:
   - clients.feed.latency.write.p50 < clients.ledger.latency.write.p50
   - clients.ledger.latency.write.p50 < clients.balance.latency.write.p50
 
+base:
+  title: Each kind of data has its own policy
 variants:
   balance-rereads:
     title: The `balance` clients read back their own writes

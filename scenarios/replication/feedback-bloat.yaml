@@ -5,12 +5,13 @@ lesson: |
   row versions that this snapshot needs. The report reads one small table for 60 s and completes.
   But the xmin horizon applies to the database, not to one table, so no dead row anywhere can be
   removed meanwhile. Each transfer updates one of ten tellers and the single branch. After 60 s at
-  100 transfers per second, each of those tables has 6,000 dead rows, and every read of the branch
-  walks through them. Without feedback both tables stay small, and the report is cancelled instead.
+  100 transfers per second, each of those tables has over 5,500 dead rows, and every read of the
+  branch walks through them. Without feedback both tables stay small, and the report is cancelled
+  instead.
 
-  The bloat is the update rate times the row size times the time that the horizon is held. These
-  small tables grow by 2 GB a day while it is held, three times as fast as otherwise. A report that
-  never ends fills 100 GB in seven weeks, or in three at twice the transfer rate.
+  The bloat is the update rate times the row size times the time that the horizon is held. Under a
+  report that never ends, even these small tables grow until the disk is full, and sooner at a
+  higher transfer rate.
 seed: 5
 duration: 80s
 warmup: 5s
@@ -54,6 +55,8 @@ expect:
   - servers.pg1.xmin_horizon.age.max > 55s
   - servers.pg1.xmin_horizon.held_by.standby > 0.6
 
+base:
+  title: With hot_standby_feedback
 variants:
   without:
     title: Without feedback

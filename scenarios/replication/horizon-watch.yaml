@@ -52,6 +52,8 @@ expect:
   - servers.pg1.xmin_horizon.held_by.standby > 0.6
   - servers.pg1.xmin_horizon.held_by.slot == 0
 
+base:
+  title: A one-minute report, without a slot
 variants:
   slot:
     title: With a slot, the slot holds the horizon

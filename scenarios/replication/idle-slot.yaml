@@ -45,6 +45,8 @@ expect:
   - servers.main.slots.events.retained_bytes.max > 240MB
   - servers.main.panics > 0
 
+base:
+  title: No heartbeats
 variants:
   heartbeat:
     title: Heartbeats without an action query

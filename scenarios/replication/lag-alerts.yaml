@@ -10,9 +10,9 @@ lesson: |
   is the purpose of `for`. When the replica is disconnected for two minutes all three fire, the last
   one a minute after the others.
 
-  A rule in bytes behaves differently. At 60 kB of WAL per second the replica must be disconnected
-  for half an hour before it lacks 100 MB; at 2 MB per second it takes less than a minute. Bytes
-  tell you how much there is to catch up, not how stale the reads are.
+  A rule in bytes behaves differently. Under a light load the replica never lacks 100 MB during the
+  same disconnection, so the rule stays silent; under a heavy load it fires. Bytes tell you how much
+  there is to catch up, not how stale the reads are.
 seed: 76
 duration: 240s
 warmup: 10s
@@ -50,6 +50,8 @@ expect:
   - alerts.above-normal.fired == 0
   - alerts.warn.fired == 0
 
+base:
+  title: A healthy replica
 variants:
   report:
     title: A 20 s report blocks replay once
@@ -70,7 +72,7 @@ variants:
       - alerts.bytes.fired == 0
       - alerts.investigate.first_at - alerts.warn.first_at >= 60s
   cut-off-under-load:
-    title: The same with 2 MB of WAL per second
+    title: The same under a heavy write load
     set:
       faults: [{at: 62s, partition: [[a], [b]], for: 75s}]
       workload.pgbench.scale: 60

@@ -1,16 +1,16 @@
 name: lag-by-distance
 title: How long an insert takes to appear on a replica, by distance
 lesson: |
-  The exercise is to insert a row and poll the replica until it appears, a hundred times. Within one
-  zone it appears after 1.1 ms: two fsyncs, the network delay and replay. Polling every 10 ms finds
-  it half an interval later on average, so the exercise measures a median of 6 ms, almost all of it
-  polling delay. "1 to 50 ms" is the range of healthy networks.
+  The exercise is to insert a row and poll the replica until it appears, over and over. Within one
+  zone it appears after two fsyncs, the network delay and replay. Polling every 10 ms finds it half
+  an interval later on average, so most of what the exercise measures is polling delay. "1 to 50 ms"
+  is the range of healthy networks.
 
   Across an ocean the speed of light sets the minimum. Light travels 200 km per millisecond in
   fibre, and Virginia and Dublin are 5,500 km apart. That is at least 27 ms, and the real route is
   longer than the great circle. The replica lags by half a round trip. pg_stat_replication on the
-  primary reports twice that, 73 ms across the Atlantic, because it learns of the replay only from
-  the reply. That is the figure usually quoted.
+  primary reports twice that, over 60 ms across the Atlantic, because it learns of the replay only
+  from the reply. That is the figure usually quoted.
 seed: 80
 duration: 12s
 warmup: 2s
@@ -34,6 +34,8 @@ expect:
   - servers.replica.replication.visibility_delay.p50 < 10ms
   - servers.replica.replication.visibility_delay.p99 < 50ms
 
+base:
+  title: The replica is in the same zone
 variants:
   next-zone:
     title: The replica is in another zone of the region

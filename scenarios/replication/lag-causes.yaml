@@ -6,18 +6,17 @@ lesson: |
   pg_stat_activity shows what the startup process, the one process that replays WAL, is doing
   (`servers.X.startup.waits` here).
 
-  - Healthy: the startup process waits for WAL 96 % of the time (`RecoveryWalStream`). Commits are
-    visible after 2 ms.
+  - Healthy: the startup process waits for WAL over 90 % of the time (`RecoveryWalStream`).
   - CPU contention: 200 dashboard sessions share one core. Replay gets a 200th of it, too little for
-    3 MB of WAL per second, and falls behind by 0.8 s every second. It shows no wait event and
-    hardly runs: `core_delay` is 99 %, which Linux reports in /proc/PID/schedstat. With the
-    dashboard on a separate standby, this one never lags.
+    the WAL that arrives, and falls steadily behind. It shows no wait event and hardly runs:
+    `core_delay` is above 95 %, which Linux reports in /proc/PID/schedstat. With the dashboard on a
+    separate standby, this one never lags.
   - A conflicting query: replay waits in `RecoveryConflictSnapshot` for max_standby_streaming_delay,
-    30 s. It then cancels that query and, until it has caught up, every other conflicting one (4
-    dashboard queries), because the delay is shared by all of them.
-  - More WAL than one process can replay: a bulk load writes 300 MB in half a second. One core
-    replays about 160 MB per second, so the standby lags by up to 2.3 s and then catches up. The
-    startup process is running on its core. With a core half as fast, the lag is 5 s.
+    30 s. It then cancels that query and, until it has caught up, every other conflicting one,
+    because the delay is shared by all of them.
+  - More WAL than one process can replay: a bulk load writes WAL faster than one core replays it, so
+    the standby lags by 1 to 3 s and then catches up. The startup process is running on its core.
+    With a core half as fast, the lag is over 1.5 times as long.
   - A slow network link: the missing WAL has not been sent, and the standby is idle.
 
   Three of these look alike in seconds of lag, but they need different fixes.
@@ -78,6 +77,8 @@ expect:
   - servers.pg2.replication.visibility_delay.p50 > 0.5ms + 1ms / 2 + 0.5ms
   - servers.pg2.replication.visibility_delay.p50 < 0.5ms + 1ms / 2 + 0.5ms + 0.15ms
 
+base:
+  title: A healthy standby
 variants:
   cpu:
     title: 200 sessions on the standby's core
@@ -116,7 +117,7 @@ variants:
       - servers.pg2.startup.waits.IPC.RecoveryConflictSnapshot > 0.8
       - servers.pg2.startup.core_delay < 0.05
   burst:
-    title: A bulk load writes 300 MB
+    title: A bulk load
     set:
       workload.clients.loader: {zone: b, count: 1, run: import, connect: pg1, starts: 6s, ends: 6.5s}
       duration: 12s

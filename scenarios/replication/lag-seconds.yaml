@@ -34,6 +34,8 @@ expect:
   - servers.standby.replication.last_xact_replay_age.end < 61s
   - servers.standby.replication.last_xact_replay_age.p50 > 5s
 
+base:
+  title: Writes stop
 variants:
   busy:
     title: Writes continue

@@ -6,12 +6,12 @@ lesson: |
   every 5 s without success.
 
   - An operator recreates the slot a second later (`recreated`). The subscription continues without
-    an error, but earlier commits are never sent. **119 transactions are missing.**
+    an error, but earlier commits are never sent. **Those transactions are missing.**
   - A cluster manager has copied the slot to the standby (`copied`), or version 17 has done so
     (`synced`, with `failover` and `sync_replication_slots`). The subscription resumes, but the
-    subscriber was ahead of the standby. It has 56 transactions that the publisher lost, and it
-    resumes from a position that the new timeline reaches only later. **39 transactions are silently
-    skipped.**
+    subscriber was ahead of the standby. It has transactions that the publisher lost, and it resumes
+    from a position that the new timeline reaches only later. **The transactions before it are
+    silently skipped.**
   - Only `synchronized_standby_slots` (`held-back`) keeps the publisher from sending WAL that the
     standby lacks, so nothing is missing and nothing is ahead. The price is that a lagging standby
     delays all subscribers.
@@ -55,6 +55,8 @@ expect:
   - subscriptions.feed.errors == 3
   - subscriptions.feed.lag.end > 5s
 
+base:
+  title: The slot is lost with the primary
 variants:
   recreated:
     title: An operator recreates the slot

@@ -10,8 +10,8 @@ lesson: |
   - A row whose key the publisher later uses (`conflict`) stops the apply worker with a duplicate
     key error. The worker restarts every 5 s and fails again. All three tables stop replicating and
     the publisher retains WAL until an operator deletes the row or skips the transaction.
-  - An insert that takes its key from the sequence (`sequence`) fails at once with 23505. Replicated
-    rows do not advance the sequence, so it starts with keys that are already used.
+  - An insert that takes its key from the sequence (`sequence`) fails at once with SQLSTATE 23505.
+    Replicated rows do not advance the sequence, so it starts with keys that are already used.
 seed: 174
 duration: 10s
 warmup: 500ms
@@ -75,6 +75,8 @@ expect:
   - servers.shop.tables.sessions.live_tuples.end > 1200
   - subscriptions.three.errors == 0
 
+base:
+  title: Only the publisher is written to
 variants:
   conflict:
     title: A client inserts an order on the subscriber

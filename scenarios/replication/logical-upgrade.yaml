@@ -3,8 +3,8 @@ title: Upgrading from version 15 to 16 under load with logical replication
 lesson: |
   Version 16 subscribes to all tables of version 15, copies them under load, and then follows.
   Version 15 is then shut down. A shutdown waits until connected subscribers have everything, so
-  nothing is lost. The application knows both hosts and finds the new one: writes fail for 0.9 s,
-  mostly the delay before a session reconnects. That is almost no downtime, but not zero.
+  nothing is lost. The application knows both hosts and finds the new one: writes fail for under
+  3 s, mostly the delay before a session reconnects. That is almost no downtime, but not zero.
 
   Two things are not replicated:
 
@@ -13,7 +13,8 @@ lesson: |
   - **DDL**. A table dropped on the old server (`ddl-on-the-old`) still exists on the new one. A
     table dropped on the new server while the old one writes to it (`ddl-on-the-new`) stops the
     apply worker every time it starts. Because the worker is not connected, the shutdown does not
-    wait for it. The application then runs on tables that lack the last 4 s, without any error.
+    wait for it. The application then runs on tables that lack every change since then, without any
+    error.
 seed: 175
 duration: 14s
 
@@ -60,6 +61,8 @@ expect:
   - transactions.buy.errors.23505 == 0
   - subscriptions.upgrade.missing == 0
 
+base:
+  title: The sequences are set before the switch
 variants:
   no-setval:
     title: The sequences are not set on the new server

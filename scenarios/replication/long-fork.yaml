@@ -8,11 +8,11 @@ lesson: |
   No serial order explains both observations. This anomaly, Long Fork, violates snapshot isolation
   on a healthy cluster.
 
-  It needs overlapping commits. At 400 writes per second, ten of 1,800 reads disagree with another
-  read; at a tenth of that rate, none do. It also disappears if one session does all writes, or if
-  all reads go to the primary. When every commit is synchronous, as in Jepsen's test of RDS, it is
-  rarer: the first of two released backends must be kept off its CPU for a long time, for example by
-  a starting backend.
+  It needs overlapping commits. At 400 writes per second, a few reads disagree with another read; at
+  a tenth of that rate, none do. It also disappears if one session does all writes, or if all reads
+  go to the primary. When every commit is synchronous, as in Jepsen's test of RDS, it is rarer: the
+  first of two released backends must be kept off its CPU for a long time, for example by a starting
+  backend.
 seed: 34
 duration: 3s
 
@@ -57,6 +57,8 @@ expect:
   - anomalies.long_fork > 3
   - anomalies.lost_update == 0
 
+base:
+  title: Synchronous and asynchronous commits, read on both servers
 variants:
   primary-only:
     title: All reads go to the primary

@@ -1,19 +1,18 @@
 name: lsn-coordinates
 title: An LSN is a byte position in the WAL, and is the same on all servers of a cluster
 lesson: |
-  A log sequence number is a 64-bit byte position in the cluster's WAL. `16/B374D848` is 16 * 2^32 +
-  B374D848, both in hexadecimal. The difference between two LSNs is an amount of WAL
-  (`pg_wal_lsn_diff`), and the number of the 16 MB segment gives the file name. Every page change
-  has an LSN, and every page stores the LSN of its last change. That is how recovery knows which
-  changes a page already has, and why two servers that have replayed to the same LSN have the same
-  pages.
+  A log sequence number is a 64-bit byte position in the cluster's WAL. `16/B374D848` is `0x16 *
+  2^32 + 0xB374D848`. The difference between two LSNs is an amount of WAL (`pg_wal_lsn_diff`), and
+  the number of the 16 MB segment gives the file name. Every page change has an LSN, and every page
+  stores the LSN of its last change. That is how recovery knows which changes a page already has,
+  and why two servers that have replayed to the same LSN have the same pages.
 
-  Here a primary writes for six seconds, with one standby in the next zone and one half a continent
-  away. On all three servers the position only increases. After the clients stop, both standbys
-  reach exactly the primary's position, the near one first. The distance that the primary's position
-  moved is the WAL that it wrote. Page equality follows from replay, because each record changes the
-  same pages on the standby as on the primary. The simulated servers share their page contents, so
-  this scenario does not demonstrate it.
+  Here a primary writes for a few seconds, with one standby in the next zone and one half a
+  continent away. On all three servers the position only increases. After the clients stop, both
+  standbys reach exactly the primary's position, the near one first. The distance that the primary's
+  position moved is the WAL that it wrote. Page equality follows from replay, because each record
+  changes the same pages on the standby as on the primary. The simulated servers share their page
+  contents, so this scenario does not demonstrate it.
 seed: 7
 duration: 10s
 warmup: 2s
@@ -49,6 +48,8 @@ expect:
   - servers.near.wal.lsn.replayed == servers.main.wal.lsn.last
   - servers.far.wal.lsn.replayed == servers.main.wal.lsn.last
 
+base:
+  title: The clients stop, and the standbys catch up
 variants:
   under-load:
     title: The clients run until the end

@@ -42,6 +42,8 @@ expect:
   - commits.lost > 100
   - commits.unreplicated == 0                      # and no client was warned
 
+base:
+  title: Semi-synchronous MySQL with a timeout of 1 s
 variants:
   remote-write:
     title: Postgres, synchronous_commit = remote_write

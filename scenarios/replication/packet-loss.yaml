@@ -1,11 +1,11 @@
 name: packet-loss
-title: A link that loses one packet in a thousand carries less than 1 MB per second
+title: A link that loses one packet in a thousand carries a fraction of its bandwidth
 lesson: |
-  An application writes 2.5 MB of WAL per second, mostly full-page images, and the link to the west
-  coast has 1 Gbit/s. Yet the replica there is 40 s behind after a minute and keeps falling back,
-  because one packet in a thousand is lost. TCP treats a loss as congestion, slows down, and needs
-  many round trips to recover. That leaves about 0.8 MB/s regardless of the bandwidth, so a faster
-  link changes nothing.
+  An application writes WAL, mostly full-page images, at a small fraction of the 1 Gbit/s of its
+  link to the west coast. Yet the replica there is over 30 s behind after a minute and keeps falling
+  back, because one packet in a thousand is lost. TCP treats a loss as congestion, slows down, and
+  needs many round trips to recover. That caps the throughput regardless of the bandwidth, so a
+  faster link changes nothing.
 
   What helps is less WAL (`wal_compression`, fewer checkpoints), a shorter round trip so that TCP
   recovers sooner, or a link without loss.
@@ -38,13 +38,15 @@ expect:
   - servers.replica.replication.sent_lag.end > 30s   # the WAL has not even left the primary
   - servers.replica.replication.replay_lag.bytes.end > 80MB
 
+base:
+  title: A long link that loses packets
 variants:
   clean:
     title: The same link without loss
     set: {network.loss.us-east-1~us-west-2: 0%}
     expect: [servers.replica.replication.replay_lag.max < 100ms]
   near:
-    title: The same loss rate, but a round trip of 12 ms instead of 62
+    title: The same loss rate, but a round trip of 12 ms instead of 62 ms
     set: {servers.replica.zone: ohio}
     expect: [servers.replica.replication.replay_lag.max < 1s]
   compressed:

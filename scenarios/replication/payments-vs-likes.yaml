@@ -3,8 +3,8 @@ title: Payments wait for the standby and likes do not, on the same servers
 lesson: |
   The commit level is set per transaction, not per server. Payments use `synchronous_commit =
   remote_write` and wait for a round trip; likes use `local`. A power failure takes out the
-  primary's uplink and, a tenth of a second later, its host. At 500 likes per second about 50 are
-  lost, and no payment is. With asynchronous payments, 50 payments would be lost.
+  primary's uplink and, a tenth of a second later, its host. At 500 likes per second 30 to 75 are
+  lost, and no payment is. With asynchronous payments, about as many payments would be lost.
 seed: 102
 duration: 3s
 warmup: 500ms
@@ -45,6 +45,8 @@ expect:
   - clients.likes.commits.lost > 30
   - clients.likes.commits.lost < 75
 
+base:
+  title: Only payments wait for the standby
 variants:
   all-asynchronous:
     title: All commits are asynchronous

@@ -2,8 +2,8 @@ name: pglogical-refdata
 title: Reference tables replicated to every shard, and how stale they are
 lesson: |
   Tables that every shard joins with are written in one place and replicated to all shards. A copy
-  lags by the one-way network delay plus up to a millisecond: 0.7 ms in the same zone, 33 ms across
-  the continent and 37 ms across the ocean. The publisher decodes its WAL once per subscriber.
+  lags by the one-way network delay plus the time to decode and apply the change: under 10 ms in the
+  same zone, and under 100 ms across the ocean. The publisher decodes its WAL once per subscriber.
 
   The copies are ordinary tables. An administrator who updates one row on `shard2` and does not
   commit for 3 s (`locked`) blocks the apply worker, and therefore every price update on that shard.
@@ -44,6 +44,8 @@ expect:
   - subscriptions.ref_shard1.delay.p99 < 10ms
   - subscriptions.ref_shard3.delay.p99 < 100ms
 
+base:
+  title: No session locks the copies
 variants:
   locked:
     title: A client of one shard has locked one row

@@ -1,19 +1,19 @@
 name: physical-vs-logical
 title: A physical standby and a logical subscriber of the same primary
 lesson: |
-  Both receive every change a millisecond after its commit. They differ in what is sent and in which
+  Both receive every change moments after its commit. They differ in what is sent and in which
   server does the work.
 
   The standby is a byte-for-byte copy of the whole cluster, on the same version. The subscriber has
-  one table and runs version 17, while the publisher runs 15. A small update costs them similar CPU
-  time: 42 us to receive, flush, replay and reply, or 30 us to receive it, find the row by key,
-  update it and commit. But the publisher pays too: 36 us to decode and send each transaction, on
-  top of 84 us for the update. Three quarters of that cost remain when no published table changes
-  (`other-tables`), because all WAL is decoded and filtered only at the end.
+  one table and runs version 17, while the publisher runs 15. A small update costs them both CPU
+  time: the standby has to receive, flush, replay and reply, and the subscriber to receive it, find
+  the row by key, update it and commit. But the publisher pays too, to decode and send each
+  transaction. Most of that cost remains when no published table changes (`other-tables`), because
+  all WAL is decoded and filtered only at the end.
 
   A transaction is sent only after it commits. When one transaction changes 10,000 rows (`bulk`),
-  the standby has them 10 ms after they were written. The subscriber starts only when the commit
-  arrives, and all later transactions wait up to 49 ms.
+  the standby has them soon after they were written. The subscriber starts only when the commit
+  arrives, and all later transactions wait for it.
 seed: 7
 duration: 3s
 warmup: 500ms
@@ -47,6 +47,8 @@ expect:
   - subscriptions.accounts.delay.p50 < 2ms
   - servers.reports.cpu.utilization > 0.6%
 
+base:
+  title: Small updates of the published table
 variants:
   without:
     title: No subscriber

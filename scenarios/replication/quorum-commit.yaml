@@ -36,6 +36,8 @@ expect:                           # five statements of 0.2 ms, two flushes, the 
   - latency.write.p50 < 5ms
   - outage.write < 100ms          # no commit had to wait for the lost standby
 
+base:
+  title: ANY 1 (near, far), and far is lost
 variants:
   near-lost:                      # the remote standby then sets the latency
     title: The faster standby is lost

@@ -2,15 +2,15 @@ name: read-your-writes
 title: 'Reading your own writes on a replica: four ways to make it work'
 lesson: |
   After each write, the session reads the row back. Reads go to two replicas, one of which replays
-  with a one-second delay (`recovery_min_apply_delay`). Without a rule, no read finds the write,
+  with a one-second delay (`recovery_min_apply_delay`). Without a rule, most reads miss the write,
   because the reply to COMMIT is faster than replication.
 
   - With a window, reads go to the primary for a while after each write.
   - With LSN routing, the client first asks a replica whether it has replayed that far, which costs
     a round trip, and otherwise reads from the primary.
   - With `remote_apply`, the commit waits until the replicas have replayed it.
-  - `max_lag` excludes the delayed replica. Reads are then a millisecond stale instead of a second,
-    and half of the read capacity is gone.
+  - `max_lag` excludes the delayed replica. Reads are then less than 100 ms stale instead of a
+    second, and half of the read capacity is gone.
 seed: 31
 duration: 5s
 warmup: 3s
@@ -41,11 +41,15 @@ expect:
   - reads.stale_fraction > 0.5
   - reads.staleness.max > 0.9s
 
+base:
+  title: Every read goes to a replica
 variants:
   window:
+    title: Reads go to the primary for 2 s after a write
     set: {routing.app.read_your_writes: {window: 2s}}
     expect: [reads.stale == 0]
   by-lsn:
+    title: Reads go to a replica that has replayed the write
     set: {routing.app.read_your_writes: lsn}
     expect: [reads.stale == 0]
   remote-apply:

@@ -1,19 +1,19 @@
 name: reads-on-replicas
 title: Two replicas serve 30,000 reads per second while the primary is mostly idle
 lesson: |
-  A shop has about ten reads per write: 30,000 reads and 3,333 writes per second. On two 16-core
-  replicas the reads use about 70 % of the CPU, at half a millisecond each. The primary handles only
-  the writes, at 14 % CPU. The added capacity comes from moving reads off the primary.
+  A shop has about ten reads per write: 30,000 reads and 3,333 writes per second. Two 16-core
+  replicas serve the reads with CPU to spare. The primary handles only the writes, at 10 to 20 %
+  CPU. The added capacity comes from moving reads off the primary.
 
   With a hundred reads per write, the primary hardly matters: two dozen replicas serve 60,000 reads
-  per second, and the primary is at 5 % CPU.
+  per second, and the primary is below 10 % CPU.
 
   When one of three replicas loses power, a third of the read capacity is gone. New connections are
   not affected, but readers that saturated all three replicas get two thirds of their throughput. To
-  survive the loss of one, keep utilization below two thirds. Of the 50 sessions on the dead
-  replica, three were sending and fail after tcp_user_timeout. The rest had already sent their query
-  and keep waiting. TCP has nothing to retransmit, so only keepalives (after two hours by default)
-  or an application timeout end the wait.
+  survive the loss of one, keep utilization below two thirds. Of the sessions on the dead replica,
+  those that were sending fail after tcp_user_timeout. The rest had already sent their query and
+  keep waiting. TCP has nothing to retransmit, so only keepalives (after two hours by default) or an
+  application timeout end the wait.
 seed: 87
 duration: 400ms
 warmup: 250ms
@@ -54,6 +54,8 @@ expect:
   - servers.main.cpu.utilization < 0.2
   - servers.replica-1.cpu.utilization < 0.9
 
+base:
+  title: Ten reads per write, on two replicas
 variants:
   hundred-to-one:
     title: A hundred reads per write, on two dozen replicas

@@ -51,6 +51,8 @@ expect:
   - outage.write > 5s
   - outage.write < 15s
 
+base:
+  title: One replica is in another region
 variants:
   same-region:
     title: All replicas are in the failed region

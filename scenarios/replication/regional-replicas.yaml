@@ -2,12 +2,12 @@ name: regional-replicas
 title: Regional replicas make reads local, but every write still crosses the ocean
 lesson: |
   The primary and its synchronous standby are in Virginia, with asynchronous replicas in Dublin and
-  Tokyo. A page of ten queries takes 2.3 ms from the local replica. If Tokyo reads from Virginia
-  instead, each query costs a round trip of 150 ms and the page takes 1.5 s; batching the ten
-  queries into one brings that down to 150 ms.
+  Tokyo. A page of ten queries takes under 10 ms from the local replica. If Tokyo reads from
+  Virginia instead, each query costs a round trip of 150 ms and the page takes ten of them; batching
+  the ten queries into one brings that down to one.
 
-  Replicas do not help writes: a single-statement write takes 71 ms from Dublin and 151 ms from
-  Tokyo. Local reads are also stale by at least half a round trip, 75 ms in Tokyo.
+  Replicas do not help writes: a single-statement write takes a round trip to Virginia. Local reads
+  are also stale by at least half a round trip.
 seed: 179
 duration: 20s
 warmup: 4s
@@ -54,6 +54,8 @@ expect:
   - clients.asia.latency.read.p50 < 10ms
   - clients.asia.latency.write.p50 > 150ms
 
+base:
+  title: Each region reads from its own replica
 variants:
   one-region:
     title: All reads go to Virginia

@@ -1,14 +1,14 @@
 name: replica-diminishing
 title: The fifteenth replica serves as many reads as the first, but slows down writes
 lesson: |
-  Each 4-core replica serves 5,600 reads per second while it replays 2,000 writes per second.
-  Fifteen replicas serve fifteen times as many: as long as reads can go to any replica, there is no
-  point of diminishing returns.
+  Each 4-core replica serves 5,000 to 6,000 reads per second while it replays 2,000 writes per
+  second. Fifteen replicas serve fifteen times as many: as long as reads can go to any replica,
+  there is no point of diminishing returns.
 
   Writes pay for it. Every replica replays all writes, none takes any off the primary, and each
-  needs another walsender. With fifteen replicas the primary uses a quarter more CPU than with one,
-  and the slowest writes take 60 % longer. The real limits are the primary's network, its CPU, and
-  the effort of operating that many hosts. A cascading standby (see `cascading`) takes the
+  needs another walsender. With fifteen replicas the primary uses more CPU than with one, and the
+  slowest writes take over 1.3 times as long. The real limits are the primary's network, its CPU,
+  and the effort of operating that many hosts. A cascading standby (see `cascading`) takes the
   walsenders off the primary.
 
   The rule of thumb "three to five replicas" is therefore about something else: cost, or the cache
@@ -46,6 +46,8 @@ expect:
   - throughput.read < 6k
   - latency.write.p99 < 3.6ms
 
+base:
+  title: One replica
 variants:
   fifteen:
     title: Fifteen replicas

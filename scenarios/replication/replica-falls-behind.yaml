@@ -42,6 +42,8 @@ expect:                                              # the standby never catches
   - servers.standby.replication.replay_lag.end > 120s
   - servers.main.wal.size.max < 300MB
 
+base:
+  title: No slot and no archive
 variants:
   wal-keep:
     title: With wal_keep_size = 1 GB it catches up

@@ -2,17 +2,17 @@ name: savepoint-and-a-long-transaction
 title: Many savepoints and one forgotten transaction slow down every reader on a replica
 lesson: |
   A snapshot lists at most 64 subtransactions per transaction. A batch job that sets a savepoint for
-  each of its 70 rows overflows that list. From then on, every snapshot on the replica must look up
-  the parent of each recently changed row's transaction in pg_subtrans. That would end with the
-  batch, but a replica cannot know until all transactions that were running at the time have ended,
-  and one has been left open. Without the savepoints, or without the forgotten transaction, there
-  are no lookups.
+  each of its rows overflows that list. From then on, every snapshot on the replica must look up the
+  parent of each recently changed row's transaction in pg_subtrans. That would end with the batch,
+  but a replica cannot know until all transactions that were running at the time have ended, and one
+  has been left open. Without the savepoints, or without the forgotten transaction, there are no
+  lookups.
 
   Lookups are cheap while the pg_subtrans pages are cached. Up to version 16 the cache holds 65,536
-  transaction IDs, which 3,600 writes per second use up in 18 s. After that, lookups need reads
-  under a single exclusive lock, and the replica's throughput collapses (`beyond-memory`): its CPUs
-  are idle while sessions wait on SubtransSLRU. `subtransaction_buffers` (version 17) enlarges the
-  cache (`more-buffers`).
+  transaction IDs, which a busy primary uses up in seconds. After that, lookups need reads under a
+  single exclusive lock, and the replica's throughput collapses (`beyond-memory`): its CPUs are idle
+  while sessions wait on SubtransSLRU. `subtransaction_buffers` (version 17) enlarges the cache
+  (`more-buffers`).
 seed: 32
 duration: 5s
 warmup: 2s
@@ -125,11 +125,15 @@ observe:
 expect:
   - servers.replica.subtrans.hits > 1000
 
+base:
+  title: Savepoints and a forgotten transaction
 variants:
   no-savepoints:
+    title: Without the batch job
     set: {workload.clients.batch: null}
     expect: [servers.replica.subtrans.hits == 0]
   nothing-forgotten:
+    title: Without the forgotten transaction
     set: {workload.clients.forgotten: null}
     expect: [servers.replica.subtrans.hits == 0]
 

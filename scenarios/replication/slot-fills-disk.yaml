@@ -2,9 +2,9 @@ name: slot-fills-disk
 title: The slot of a lost standby fills the primary's disk
 lesson: |
   A replication slot retains WAL for its standby, even if the standby never returns. The time until
-  the disk is full is the free space divided by the WAL rate: here 240 MB at 1.2 MB/s, a little over
-  three minutes. Postgres then cannot create a segment and stops with a PANIC, and so does every
-  restart. A terabyte at 10 MB/s lasts about a day.
+  the disk is full is the free space divided by the WAL rate, here a few minutes. Postgres then
+  cannot create a segment and stops with a PANIC, and so does every restart. A terabyte at 10 MB/s
+  lasts about a day.
 
   `max_slot_wal_keep_size` gives up the standby instead. The price is a new base backup:
   pg_basebackup waits for a checkpoint and then takes time in proportion to the database size. An
@@ -46,6 +46,8 @@ expect:
   - servers.main.disk.used.max > 540MB
   - outage.write > 15s                               # until the end of the run
 
+base:
+  title: A slot without a limit
 variants:
   capped:
     title: With max_slot_wal_keep_size the slot is lost, and the standby needs a new base backup

@@ -40,6 +40,8 @@ expect:
   - clients.applied.latency.p50 - clients.flushed.latency.p50 < 0.05ms
   - clients.flushed.latency.p50 - clients.applied.latency.p50 < 0.05ms
 
+base:
+  title: A standby 1 ms away
 variants:
   farther:
     title: A standby 5 ms away

@@ -41,6 +41,8 @@ expect:
   - servers.pg2.replication.replay_lag.max > 29.9s
   - servers.pg2.replication.replay_lag.max < 31.5s
 
+base:
+  title: The defaults
 variants:
   feedback:
     title: With hot_standby_feedback

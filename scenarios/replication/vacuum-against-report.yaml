@@ -53,6 +53,8 @@ expect:
   - servers.pg2.replication.replay_lag.max > 29.9s
   - servers.pg2.replication.replay_lag.max < 31.5s
 
+base:
+  title: Autovacuum runs while the report holds its snapshot
 variants:
   no-vacuum:
     title: Without autovacuum nothing is removed

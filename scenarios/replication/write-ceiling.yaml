@@ -2,14 +2,14 @@ name: write-ceiling
 title: Replicas multiply reads, but one primary sets the ceiling for writes
 lesson: |
   A primary has no fixed limit of 20,000 writes per second. With small transactions, data in memory
-  and a fast disk, CPU runs out first: at 37,500 transactions per second on 8 cores and at 71,000 on
-  16. These figures use generic CPU costs, and larger transactions lower them in proportion. Beyond
-  the largest host, the next step is sharding.
+  and a fast disk, CPU runs out first, so 16 cores commit more than 8. The results use generic CPU
+  costs, and larger transactions lower them in proportion. Beyond the largest host, the next step is
+  sharding.
 
   Reads scale out instead. At 50 reads per write and 10,000 writes per second, 34 two-core replicas
-  serve 500,000 reads per second, about 15,000 each, with their CPUs two thirds busy. Each of them
-  also replays every write. The runs start between checkpoints; just after one, full-page images
-  multiply the WAL that the primary sends to every replica.
+  serve 500,000 reads per second. Each of them also replays every write. The runs start between
+  checkpoints; just after one, full-page images multiply the WAL that the primary sends to every
+  replica.
 seed: 178
 duration: 200ms
 warmup: 120ms
@@ -35,6 +35,8 @@ workload:
 expect:
   - servers.main.cpu.utilization > 0.9
 
+base:
+  title: A primary with 8 cores
 variants:
   larger:
     title: A primary with 16 cores

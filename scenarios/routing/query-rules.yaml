@@ -1,14 +1,13 @@
 name: query-rules
 title: A rule that sends every SELECT to a standby also sends some writes there
 lesson: |
-  ProxySQL routes by the text of a statement. With `^SELECT` as the only rule, a lone
-  SELECT ... FOR UPDATE and a call of a function that writes both reach the standby and fail with
-  SQLSTATE 25006: a fifth of all transactions here. Inside BEGIN, the same locking read is safe,
-  because a transaction stays in its hostgroup.
+  ProxySQL routes by the text of a statement. With `^SELECT` as the only rule, a lone SELECT ... FOR
+  UPDATE and a call of a function that writes both reach the standby and fail with SQLSTATE 25006.
+  Inside BEGIN, the same locking read is safe, because a transaction stays in its hostgroup.
 
   An earlier rule for FOR UPDATE mends one case, but no general pattern reveals what a function
-  does. Sending only known statements to the standby ends the errors. Meanwhile, multiplexing
-  serves 50 clients with 6 server connections.
+  does. Sending only known statements to the standby ends the errors. Meanwhile, multiplexing serves
+  50 clients with fewer than 15 server connections.
 seed: 167
 duration: 4s
 warmup: 1s
@@ -61,6 +60,8 @@ expect:
   - proxysql.app.misrouted > 150
   - proxysql.app.server_connections.max < 15
 
+base:
+  title: Every SELECT goes to the standby
 variants:
   for-update:
     title: An earlier rule keeps SELECT ... FOR UPDATE on the primary

@@ -2,12 +2,12 @@ name: read-after-write
 title: A read-after-write window beside LSN routing
 lesson: |
   Each session reads its own row often and updates it now and then. The standby is 200 ms behind,
-  and 9% of the reads miss the session's last write.
+  and some reads miss the session's last write.
 
   A window, as in Gold Lapel, sends the session to the primary for 5 s after each write. That ends
-  the stale reads, but nearly triples the primary's CPU use. LSN routing ends them for 7% more CPU
-  on the primary, and costs some reads a second round trip. At a lag of 7 s the window fails
-  silently, with 13% stale reads, while LSN routing stays correct and moves the load to the primary.
+  the stale reads, but moves most reads to the primary. LSN routing ends them for little more CPU on
+  the primary, and costs some reads a second round trip. At a lag of 7 s the window fails silently,
+  and reads are stale again, while LSN routing stays correct and moves the load to the primary.
   Waiting for replay (remote_apply) makes every write take longer than the lag.
 seed: 163
 duration: 20s
@@ -42,6 +42,8 @@ observe:
 expect:
   - reads.stale > 100
 
+base:
+  title: Every read goes to the standby
 variants:
   window:
     title: Reads go to the primary for 5 s after a write

@@ -1,15 +1,15 @@
 name: read-routers
 title: 'Three ways to spread reads: DNS, the application and ProxySQL'
 lesson: |
-  Two application hosts open 30 connections at once. Their resolver caches one answer of the DNS
-  reader endpoint, so all 30 go to one of three standbys and stay there. The application and
-  ProxySQL both spread the reads evenly. ProxySQL needs 4 connections per standby instead of about
-  18, and its extra hop takes a read from 0.23 to 0.43 ms.
+  Two application hosts open their connections at once. Their resolver caches one answer of the DNS
+  reader endpoint, so all of them go to one of three standbys and stay there. The application and
+  ProxySQL both spread the reads evenly. ProxySQL needs fewer connections per standby, and adds a
+  hop to every read.
 
   A crash of a shared ProxySQL stops both hosts; a crash of a sidecar stops one. A standby whose
   Postgres crashes is shunned at once, without errors. A standby that loses power is shunned when
-  connection attempts time out, but reads that were already sent to it hang until three pings
-  have failed: past the end of this run by default, and for 4 s with a ping every second.
+  connection attempts time out, but reads that were already sent to it hang until three pings have
+  failed: past the end of this run by default, and for 2 to 5 s with a ping every second.
 seed: 169
 duration: 12s
 warmup: 2s
@@ -43,6 +43,8 @@ observe:
 expect:
   - dns.readers.imbalance > 2.9
 
+base:
+  title: A DNS reader endpoint with a caching resolver
 variants:
   uncached:
     title: Every lookup reaches the name server

@@ -2,11 +2,10 @@ name: aws-ladder
 title: In the model, 16 times the instance at 16 times the price serves 16 times the reads
 lesson: |
   Each step in this family of memory-optimized instances doubles the cores, the memory and the
-  price. One read here takes about 0.8 ms of CPU time, which gives 5,000 reads per second on the
-  smallest instance with 4 vCPUs. Reads share little, and nothing that the model charges for, so the
-  largest instance with 64 vCPUs serves 16 times as many. Measured scaling is worse: 70,000 instead
-  of 82,000, a seventh less, because cores contend (see `sublinear-cores`). Treat the model's figure
-  as an upper bound.
+  price. The reads here are limited by CPU time, and the smallest instance has 4 vCPUs. Reads share
+  little, and nothing that the model charges for, so the largest instance with 64 vCPUs serves about
+  16 times as many. Real hosts scale less well, because cores contend (see `sublinear-cores`). Treat
+  the model's figure as an upper bound.
 
   The price is proportional to the cores, so a million reads cost the same on every step as long as
   the instance is busy. Unused capacity is the reason to upgrade late, and there is no step above
@@ -35,6 +34,8 @@ expect:
   - throughput.tps > 4000
   - cost.monthly < 450                   # the on-demand list price is 328 dollars
 
+base:
+  title: db.r6g.xlarge, 4 vCPUs and 32 GB
 variants:
   largest:
     title: db.r6g.16xlarge, 64 vCPUs and 512 GB

@@ -39,6 +39,8 @@ expect:
   - outage.write < 3s
   - commits.lost == 0
 
+base:
+  title: A backend is killed, and Postgres restarts
 variants:
   stays-down:
     title: restart_after_crash = off

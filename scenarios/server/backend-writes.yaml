@@ -4,12 +4,12 @@ lesson: |
   A backend that needs a buffer evicts another page, and must first write that page if it is dirty.
   The bgwriter writes such pages in advance, but at most `bgwriter_lru_maxpages` (100) every
   `bgwriter_delay` (200 ms): 500 pages per second. Here 1,000 updates per second dirty 1,000 pages
-  of an 800 MB table through 32 MB of shared buffers. The bgwriter writes 500 of them, and the
+  of a large table through 32 MB of shared buffers. The bgwriter writes 500 of them, and the
   backends write the other 500.
 
   These writes appear as `buffers_backend` in `pg_stat_bgwriter` up to version 16, and in
-  `pg_stat_io` from 17. They do not mean that the disk is busy: here it is idle, because the OS
-  cache absorbs the writes, and commits are as fast as ever. They mean that pages are dirtied and
+  `pg_stat_io` from version 17. They do not mean that the disk is busy: here it is idle, because the
+  OS cache absorbs the writes, and commits are as fast as ever. They mean that pages are dirtied and
   evicted faster than the bgwriter's limit allows. A higher limit moves the work back to the
   bgwriter. Shared buffers that hold the whole table need no evictions and leave the writes to the
   checkpointer.
@@ -40,6 +40,8 @@ expect:                                # 6 s at 500 pages per second; backends w
   - servers.main.buffers.written_by.backend > 0.9 * 6 * (throughput.tps - 500)
   - servers.main.buffers.written_by.backend < 1.02 * 6 * (throughput.tps - 500)
 
+base:
+  title: The default bgwriter settings
 variants:
   lru-maxpages:
     title: bgwriter_lru_maxpages = 1000

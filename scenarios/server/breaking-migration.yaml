@@ -3,10 +3,10 @@ title: An instant migration breaks the code that is still running
 lesson: |
   A release drops a column that its new code no longer uses. The migration runs first, at 10 s, and
   the old code serves requests until 20 s. DROP COLUMN waits for no lock and rewrites nothing, yet
-  every query of the old code fails with 42703 until the deployment ends. Drop the column in a later
-  release, when no running code names it. Adding a column is not always safe either: it changes the
-  result of a prepared SELECT *, which then fails with 0A000 for as long as its connection lives.
-  Name the columns that you need.
+  every query of the old code fails with SQLSTATE 42703 until the deployment ends. Drop the column
+  in a later release, when no running code names it. Adding a column is not always safe either: it
+  changes the result of a prepared SELECT *, which then fails with 0A000 for as long as its
+  connection lives. Name the columns that you need.
 seed: 7
 duration: 30s
 
@@ -40,6 +40,8 @@ expect:
   - errors.42703 > 0.8 * 50 * 10
   - clients.new_code.errors == 0
 
+base:
+  title: The column is dropped while the old code runs
 variants:
   drop-later:
     title: The column is dropped after the old code has gone

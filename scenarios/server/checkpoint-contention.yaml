@@ -31,6 +31,8 @@ observe:
 expect:
   - latency.write.p99 < 8ms
 
+base:
+  title: Writes are spread over most of the interval
 variants:
   at-once:
     title: checkpoint_completion_target = 0

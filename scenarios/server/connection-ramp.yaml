@@ -2,18 +2,17 @@ name: connection-ramp
 title: Slow at 500 connections; rejected or OOM-killed beyond 1,000, depending on max_connections
 lesson: |
   The load rises from 100 sessions to 500, 1,000 and 1,500. The table does not fit in memory, and
-  the volume has 500 IOPS. 100 sessions ask for 250 lookups per second and wait half a millisecond.
-  500 sessions would ask for 1,250, but the volume supports 830, so each waits 500 / 830 - 0.4 s =
-  0.2 s. 1,000 sessions wait 1.1 s and get only 630 per second, because their backends take memory
-  from the OS cache and more lookups read from disk.
+  the volume has 500 IOPS. 100 sessions get their lookups within 1 ms. 500 sessions ask for more
+  than the volume supports, and queue. 1,000 sessions wait over 1 s and get even fewer lookups per
+  second, because their backends take memory from the OS cache and more lookups read from disk.
 
   What happens next depends on `max_connections`. At 1,003, of which three are reserved for
   superusers, sessions beyond 1,000 are rejected ("remaining connection slots are reserved for roles
   with the SUPERUSER attribute"), and connected sessions are not affected. At 2,000 on the same 3 GB
-  host, all sessions are admitted until memory runs out at 1,330 connections. The kernel kills one
-  backend, the postmaster terminates all others because shared memory may be corrupt, and after the
-  restart they all reconnect at once and it happens again. A limit that fits the memory turns an
-  outage for all clients into errors for some.
+  host, all sessions are admitted until memory runs out at 1,250 to 1,400 connections. The kernel
+  kills one backend, the postmaster terminates all others because shared memory may be corrupt, and
+  after the restart they all reconnect at once and it happens again. A limit that fits the memory
+  turns an outage for all clients into errors for some.
 seed: 17
 duration: 12s
 
@@ -44,6 +43,8 @@ expect:
   - servers.main.connections.max == 1000
   - servers.main.oom_kills == 0
 
+base:
+  title: 1,500 sessions, with max_connections = 1003
 variants:
   hundred:
     title: 100 connections

@@ -2,14 +2,14 @@ name: context-switch-storm
 title: With 125 busy connections per core, context switches cost more than the work
 lesson: |
   A core runs one process at a time. With more runnable processes than cores, each lookup starts
-  with a 2 us context switch. The other processes have also evicted its data from the CPU caches, so
-  the work takes two to four times as long. A prepared lookup from another host is about 15 us of
-  work. With 125 busy processes per core (2,000 on 16 cores), switching takes more time than the
-  work, and throughput is less than half of that with eight processes per core.
+  with a context switch. The other processes have also evicted its data from the CPU caches, so the
+  work takes longer. A prepared lookup is only microseconds of work. With 125 busy processes per
+  core (2,000 on 16 cores), switching takes more time than the work, and throughput is less than
+  half of that with eight processes per core.
 
   The overhead depends on how long a process runs between switches, because refilling the caches
-  takes at most 0.16 ms. Queries of 5 ms lose three per cent however many are waiting; they only
-  queue longer. A pool that limits the busy connections avoids both costs.
+  takes a limited time. Queries of 5 ms lose under 7 % however many are waiting; they only queue
+  longer. A pool that limits the busy connections avoids both costs.
 seed: 12
 duration: 1.5s
 warmup: 1s
@@ -35,6 +35,8 @@ observe:
 expect:
   - servers.main.cpu.switching > 0.5
 
+base:
+  title: 125 connections per core
 variants:
   few:
     title: 8 connections

@@ -4,12 +4,12 @@ lesson: |
   Scaling out costs coordination. On one server, sessions coordinate in memory: a latch or a row
   lock costs microseconds, and the slowest thing that a commit waits for is its fsync. Once another
   server must agree, distance sets the price. A round trip within a region is comparable to that
-  fsync. One across an ocean is two hundred times as long, and no hardware shortens it.
+  fsync. One across an ocean is orders of magnitude longer, and no hardware shortens it.
 
   For 8 clients that run simple updates, the budget is: less than half a per cent of the time for
-  latches, 0.4 ms per commit for the fsync, 1 ms for a synchronous standby in the next zone (a
-  0.5 ms round trip, its fsync and its CPU time), and 70 ms more if that standby is across the
-  ocean. The rest of a session's time is the client's own round trips.
+  latches, 0.4 ms per commit for the fsync, a 0.5 ms round trip and another fsync for a synchronous
+  standby in the next zone, and 70 ms more if that standby is across the ocean. The rest of a
+  session's time is the client's own round trips.
 seed: 1
 duration: 2s
 warmup: 1s
@@ -36,6 +36,8 @@ expect:
   - latency.write.p50 < 5 * 0.2ms + 2 * 0.4ms + 0.2ms      # plus the rest of another session's fsync
   - waits.IPC.SyncRep == 0
 
+base:
+  title: One server
 variants:
   no-flush:
     title: No fsync before the acknowledgement

@@ -31,8 +31,11 @@ expect:
   - commits.lost == 0
   - outage.write < 10s
 
+base:
+  title: Postgres crashes, with synchronous_commit = on
 variants:
   asynchronous:
+    title: Postgres crashes, with synchronous_commit = off
     set: {postgresql.synchronous_commit: "off"}
     expect: [commits.lost > 0, commits.lost < 0.6 * 500]
   power:

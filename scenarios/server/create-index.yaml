@@ -40,6 +40,8 @@ expect:
   - clients.app.latency.max > 400ms
   - clients.release.latency.max < 2s
 
+base:
+  title: A plain CREATE INDEX
 variants:
   concurrently:
     title: CONCURRENTLY blocks no writes, but waits for the report to end

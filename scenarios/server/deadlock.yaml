@@ -38,6 +38,8 @@ expect:
   - errors.40P01 > 5
   - latency.max > 1s
 
+base:
+  title: Rows are locked in any order
 variants:
   ordered:
     title: The lower row first

@@ -3,15 +3,14 @@ title: Connecting for each query adds milliseconds to a query that takes microse
 lesson: |
   Each connection is a process. Opening one takes four round trips (TCP, the startup packet, two for
   the password). The postmaster forks, the new backend attaches to shared memory, the client
-  computes 4,096 rounds of SCRAM, and the first query loads the catalog caches. A lookup that takes
-  0.23 ms on a persistent connection takes 6.8 ms with a new one: 3 ms for SCRAM, 0.8 ms on the
-  network, 2.3 ms for the fork, startup and first query, 0.5 ms for cold CPU caches in those three
-  steps, and 0.2 ms for the lookup.
+  computes 4,096 rounds of SCRAM, and the first query loads the catalog caches. A lookup takes
+  little more than a round trip on a persistent connection, and milliseconds with a new one. SCRAM
+  is the largest part, followed by the backend's start and first query.
 
-  A connection costs the server 4.5 ms of CPU time, and the lookup 0.03 ms. Four cores can open and
-  close about 890 connections per second; 64 clients only wait longer. With persistent connections,
-  the same cores serve the same clients 2,000 times per second at 2.5 % CPU. A pool does this for
-  clients that cannot keep a connection.
+  A connection costs the server far more CPU time than the lookup. Opening and closing connections
+  saturates four cores, and 64 clients only wait longer. With persistent connections, the same cores
+  serve the same clients over 2,000 times per second at under 3 % CPU. A pool does this for clients
+  that cannot keep a connection.
 seed: 11
 duration: 5s
 warmup: 1s
@@ -36,6 +35,8 @@ expect:                # TCP, startup, two SCRAM messages and the query; SCRAM; 
   - latency.read.p50 > 5 * 0.2ms + 3ms + 0.5ms + 1.25ms + 0.55ms
   - latency.read.p50 < 5 * 0.2ms + 3ms + 0.5ms + 1.25ms + 0.55ms + 3 * 0.17ms + 0.05ms
 
+base:
+  title: One client that connects for each query
 variants:
   kept:
     title: A persistent connection

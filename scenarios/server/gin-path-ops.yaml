@@ -3,16 +3,16 @@ title: A jsonb_path_ops index is cheaper than the default GIN index, but serves 
 lesson: |
   The default operator class, jsonb_ops, indexes every key and every value of a document separately.
   jsonb_path_ops indexes one hash for each value with its path, so it has half as many entries per
-  row. For 200,000 documents with 20 fields the indexes shrink from 41 MB to 33 MB. The saving is
-  less than half because the lists of frequent keys compress well. A containment search (@>) looks
-  up one entry instead of two, and takes 0.15 ms instead of 0.18 ms.
+  row. For 200,000 documents with 20 fields the indexes shrink by less than half, because the lists
+  of frequent keys compress well. A containment search (@>) looks up one entry instead of two, and
+  is a little faster.
 
   The price is the key-exists operator. jsonb_path_ops cannot answer `doc ? 'recalled'`, so that
-  query reads the whole table: 11 ms instead of 0.2 ms.
+  query reads the whole table: over 5 ms instead of under 1 ms.
 
   These runs turn fastupdate off. With it on, which is the default, an insert only appends to a
-  pending list and takes half as long. But every search reads that list, and the insert that fills
-  it stalls for tens of milliseconds while it merges the list into the index.
+  pending list and is faster. But every search reads that list, and the insert that fills it stalls
+  for over 10 ms while it merges the list into the index.
 seed: 225
 duration: 6s
 warmup: 1s
@@ -52,6 +52,8 @@ expect:
   - latency.read.p50 > 0.155ms
   - latency.write.max < 5ms
 
+base:
+  title: The default class, jsonb_ops
 variants:
   path-ops:
     title: jsonb_path_ops
@@ -61,7 +63,7 @@ variants:
         CREATE TABLE products (id bigserial PRIMARY KEY, doc jsonb NOT NULL);
         CREATE INDEX ON products USING gin (doc jsonb_path_ops) WITH (fastupdate = off);
   key-search:
-    title: the default class, searched for a key
+    title: The default class, searched for a key
     expect: [latency.read.p50 < 1ms]
     set:
       workload.clients.readers: {zone: a, count: 4, rate: 2/s, run: has-key, connect: main}
@@ -72,7 +74,7 @@ variants:
       workload.schema: *path-ops
       workload.clients.readers: {zone: a, count: 4, rate: 2/s, run: has-key, connect: main}
   pending-list:
-    title: the default class with fastupdate
+    title: The default class with fastupdate
     expect:
       - latency.write.p50 < 0.6 * base.latency.write.p50
       - latency.write.max > 10ms

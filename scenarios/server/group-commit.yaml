@@ -4,9 +4,8 @@ lesson: |
   A commit waits until its WAL is on disk, and a server runs one WAL fsync at a time. While one
   fsync runs, other sessions insert their commit records and wait, and the next fsync covers them
   all. This needs no configuration. With a 4 ms fsync and 32 clients, the sessions split into two
-  halves: while one half flushes, the other executes and queues. Each fsync commits 16 transactions
-  and each session commits every 8 ms, which gives 32 / 8 ms = 4,000 transactions per second. A
-  single client gets one commit per fsync, 195 per second.
+  halves: while one half flushes, the other executes and queues. Each fsync commits about half of
+  the sessions, so each session commits about every 8 ms. A single client gets one commit per fsync.
 
   `commit_delay` makes the flush leader wait for other commits first. Half the fsync time, as the
   manual advises, lets the other half of the sessions arrive. That halves the fsyncs and raises
@@ -40,6 +39,8 @@ expect:
   - throughput.tps < 1.02 * 32 / 8ms
   - latency.write.p95 < 5 * 0.2ms + 2 * 4ms + 0.5ms     # the rest of one fsync, plus the commit's own
 
+base:
+  title: An fsync of 4 ms, 32 clients
 variants:
   alone:
     title: One client gets one commit per fsync

@@ -4,9 +4,9 @@ lesson: |
   Every `tpcb-like` transaction updates its branch, and at scale 1 there is only one. Its row lock
   is held from the update, through one more statement and COMMIT, until the flush, or with
   synchronous replication until the standby replies. Throughput is therefore 1 / (lock hold time),
-  however many clients there are. Two round trips of 0.2 ms, a 0.5 ms flush and some CPU time make
-  1 ms, about 1,000 transactions per second. A standby 2 ms away, with its flush, makes it 3.5 ms,
-  under 300 per second. Spread over 100 branches, the same hardware does ten times as much.
+  however many clients there are. Two round trips of 0.2 ms, a 0.5 ms flush and some CPU time allow
+  950 to 1,200 transactions per second. A standby 2 ms away, with its flush, cuts that to between
+  250 and 320 per second. Spread over 100 branches, the same hardware does over eight times as much.
 seed: 3
 duration: 12s
 warmup: 3s
@@ -32,6 +32,8 @@ expect:
   - throughput.tps > 950
   - throughput.tps < 1200
 
+base:
+  title: One branch, with asynchronous replication
 variants:
   more-clients:
     title: Twice as many clients wait twice as long
@@ -41,6 +43,7 @@ variants:
       - throughput.tps < 1.1 * base.throughput.tps
       - latency.write.mean > 0.9 * 2 * base.latency.write.mean
   synchronous:
+    title: Commits wait for the standby
     set: {postgresql.synchronous_standby_names: copy}
     expect: [throughput.tps > 250, throughput.tps < 320]
   spread:

@@ -7,11 +7,11 @@ lesson: |
   `SELECT pid, application_name, now() - xact_start AS xact_duration, query FROM pg_stat_activity
   WHERE state = 'idle in transaction' ORDER BY xact_duration DESC;`
 
-  It lists three sessions: a debugger idle for 35 s, a script for 25 s and a console for 10 s. The
-  application's transactions take milliseconds and do not appear.
+  It lists three sessions: a debugger, a script and a console, in that order. The application's
+  transactions take milliseconds and do not appear.
 
   The first session is not the cause. It has read one row, so it has no transaction ID and, in READ
-  COMMITTED, no snapshot. The horizon is 25 s old, the age of the second session, which has written.
+  COMMITTED, no snapshot. The horizon is as old as the second session, which has written.
   `age(backend_xid)` and `age(backend_xmin)` show the difference; the duration alone does not.
 seed: 111
 duration: 40s

@@ -3,7 +3,7 @@ title: Hundreds of idle connections in pg_stat_activity point to a missing pool
 lesson: |
   `SELECT state, count(*) FROM pg_stat_activity GROUP BY state` is the first query to run on a
   server with many connections. Here 400 application sessions each send a short transaction about
-  every 2 seconds, so the query shows 400 connections with one or two active. A shared pool would
+  every 2 seconds, so the query shows 400 connections with hardly any active. A shared pool would
   serve the same load with a handful, and every connection saved is memory and a snapshot entry
   saved.
 
@@ -37,6 +37,8 @@ expect:
   - servers.main.connections.active < 2
   - servers.main.connections.idle_in_transaction < 1
 
+base:
+  title: 400 sessions with a connection each
 variants:
   pooled:
     title: The same load through ten shared connections

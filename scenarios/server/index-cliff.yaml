@@ -3,21 +3,21 @@ title: Insert latency jumps when an index with random keys outgrows memory
 lesson: |
   A new row goes to the end of its table, but its index entry goes wherever its key belongs. With
   random UUIDs that can be any leaf, so inserts touch pages all over the index. While the index fits
-  in memory this costs only WAL. With 2 million rows (a 62 MB index), an insert takes 1.8 ms at the
-  median and 3.4 ms at p99, almost all of it the commit's flush.
+  in memory this costs only WAL. With 2 million rows, an insert takes under 5 ms at p99, almost all
+  of it the commit's flush.
 
-  With 100 million rows the index is 3 GB, and the host has 1 GB. Most inserts must first read their
-  leaf, and evict a dirty page for it. 2,500 inserts per second then need more than the 3,000 IOPS
-  of a gp3 volume, requests queue, and p99 is forty times higher. There is no early warning in the
-  latency: at 40 million rows the index is already larger than memory and the volume is 75 % busy,
-  yet latency looks normal. These runs end before the first checkpoint, whose writes would bring the
-  cliff closer.
+  With 100 million rows the index is much larger than the host's 1 GB. Most inserts must first read
+  their leaf, and evict a dirty page for it. 2,500 inserts per second then need more than the 3,000
+  IOPS of a gp3 volume, requests queue, and p99 is over ten times higher. There is no early warning
+  in the latency: at 40 million rows the index is already larger than memory and the volume is
+  mostly busy, yet latency looks normal. These runs end before the first checkpoint, whose writes
+  would bring the cliff closer.
 
   Time-ordered keys (`uuidv7()`, a sequence) all go to the last leaf. 100 million rows are then as
-  fast as 2 million, at 220 bytes of WAL per insert. Random keys write 7 kB, because the first
-  change to each leaf after a checkpoint logs a full-page image. Monthly partitions also remove the
-  cliff, because random keys then go only to the current month's index, which fits in memory. More
-  memory only moves the cliff.
+  fast as 2 million, at under 500 bytes of WAL per insert. Random keys write kilobytes, because the
+  first change to each leaf after a checkpoint logs a full-page image. Monthly partitions also
+  remove the cliff, because random keys then go only to the current month's index, which fits in
+  memory. More memory only moves the cliff.
 seed: 44
 duration: 12s
 warmup: 4s
@@ -54,9 +54,11 @@ expect:
   - waits.IO.DataFileRead == 0
   - servers.main.disk.utilization < 0.5
 
+base:
+  title: 2 million rows with random keys
 variants:
   outgrown:
-    title: 100 million rows, an index of 3 GB
+    title: 100 million rows, with an index larger than memory
     set: {workload.statistics.orders.rows: 100M}
     expect:
       - latency.write.p99 > 10 * base.latency.write.p99

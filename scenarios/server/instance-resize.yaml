@@ -4,8 +4,8 @@ lesson: |
   A single-instance managed database is down while its host is replaced by a larger one, here for
   fifteen minutes. With a standby, the standby is resized first, without affecting clients. Then the
   two switch roles, and the former primary is resized as the new standby. This needs a second host,
-  costs twice as much and takes thirty minutes, but clients see only one switchover of a second or
-  two.
+  costs twice as much and takes thirty minutes, but clients see only one switchover that takes
+  seconds.
 
   The standby is asynchronous, yet a clean switchover loses nothing, because the primary stops only
   when the standby has all of its WAL.
@@ -42,6 +42,8 @@ expect:
   - outage.write < 15min + 30s
   - commits.lost == 0
 
+base:
+  title: A single instance is resized in place
 variants:
   behind-a-standby:
     title: Resize the standby, switch over, then resize the former primary

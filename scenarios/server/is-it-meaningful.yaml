@@ -8,18 +8,18 @@ lesson: |
   inconclusive. A load that is too low meets any expectation (`idle`), and the claim about failovers
   is reported as not observed, because there was none.
 
-  **Did the run measure the system?** At 1.5 times the server's capacity (`overloaded`), latency is
-  time in the clients' queue, which grows for as long as the run lasts. The mean then reflects the
-  run's duration, not the system. Caches that are still filling (`cold`) measure the warm-up.
+  **Did the run measure the system?** Above the server's capacity (`overloaded`), latency is time in
+  the clients' queue, which grows for as long as the run lasts. The mean then reflects the run's
+  duration, not the system. Caches that are still filling (`cold`) measure the warm-up.
 
   **Do the figures agree with what must be true?** Check them against operational laws: sessions =
   throughput x (latency + think time), and CPU used = throughput x CPU per transaction. Check closed
-  forms: 16 sessions share one fsync at a time. And check real servers: this transaction writes 244
-  bytes of WAL apart from full-page images, as on PostgreSQL 15 (reports/fidelity.md lists where the
-  model misses). Compare like with like: it takes about 70 us of backend CPU time for one local
-  client, but 200 us here, where the model charges for remote clients and for backends that share a
-  core. The results do not depend on the computer that runs the simulation, because it uses only
-  simulated time.
+  forms: 16 sessions share one fsync at a time. And check real servers: this transaction writes
+  about 244 bytes of WAL apart from full-page images, as on PostgreSQL 15 (reports/fidelity.md lists
+  where the model misses). Compare like with like: it takes less backend CPU time for one local
+  client than here, where the model charges for remote clients and for backends that share a core.
+  The results do not depend on the computer that runs the simulation, because it uses only simulated
+  time.
 seed: 35
 duration: 4s
 warmup: 2s
@@ -53,6 +53,8 @@ expect:
   - (servers.main.wal.bytes - servers.main.wal.fpi_bytes) / commits.acknowledged < 1.2 * 244
   - errors == 0
 
+base:
+  title: 16 sessions in a steady state
 variants:
   idle:
     title: One transaction per second meets every latency expectation
@@ -62,7 +64,7 @@ variants:
       - latency.write.p99 < 10ms
       - servers.main.cpu.utilization < 0.001
   overloaded:
-    title: At 1.5 times the capacity, latency depends on the run's duration
+    title: Above the capacity, latency depends on the run's duration
     set: {workload.clients.app.rate: 6k/s}
     observe: [throughput.tps < 0.9 * 6k]
     expect:                                               # (1 - X / rate) of the time since the start

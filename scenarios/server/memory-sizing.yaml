@@ -1,16 +1,16 @@
 name: memory-sizing
-title: Setting shared_buffers to 10, 25 or 60 % of memory makes little difference
+title: Setting shared_buffers to 10 %, 25 or 60 % of memory makes little difference
 lesson: |
   Postgres reads through the OS cache, so a page is in memory twice until one of the two caches
   evicts it. At 10 %, the OS cache does most of the work, and at 80 % shared buffers do. In between,
-  the same pages fill both. With uniform access to 300 MB on a 256 MB host (the same proportions as
-  75 GB on 64 GB), 25 to 60 % cache the fewest distinct pages and read the most from disk.
+  the same pages fill both. With uniform access to tables a little larger than the host's 256 MB, 25
+  to 60 % cache the fewest distinct pages and read the most from disk.
 
-  The difference is still small: a lookup takes about 10 % longer at 25 % than at 10 or 80 %, and
-  nearly 20 % longer at 40 %. With 180 MB of data, which fits in memory, all sizes are as fast.
-  The usual 25 % is a harmless starting point, not an optimum; what matters is whether the working
-  set fits in memory at all. Larger shared buffers have other costs that are not shown here: less
-  memory for sorts and connections, and more for checkpoints to write.
+  The difference is still small: a lookup takes less than 1.2 times as long at any of these sizes as
+  at 10 %. With data that fits in memory, all sizes are as fast. The usual 25 % is a harmless
+  starting point, not an optimum; what matters is whether the working set fits in memory at all.
+  Larger shared buffers have other costs that are not shown here: less memory for sorts and
+  connections, and more for checkpoints to write.
 seed: 15
 duration: 5s
 warmup: 4s
@@ -36,6 +36,8 @@ observe:
 expect:
   - latency.read.mean > 1.05 * variants.ten.latency.read.mean
   - latency.read.mean < 1.15 * variants.ten.latency.read.mean
+base:
+  title: shared_buffers of 25 %
 variants:
   ten:
     title: shared_buffers of 10 %
@@ -56,19 +58,19 @@ variants:
     set: {servers.main.postgresql.shared_buffers: 200MB}
     expect: [latency.read.mean < 1.05 * variants.ten.latency.read.mean]
   fits:
-    title: 180 MB of tables, at 10 %
+    title: Tables that fit in memory, at 10 %
     set: {workload.pgbench.scale: 12, servers.main.postgresql.shared_buffers: 26MB, start: null}
     observe: [servers.main.buffers.hit_ratio < 0.7]
     expect: [waits.IO.DataFileRead == 0, latency.read.mean < 140us]
   fits-eighty:
-    title: 180 MB of tables, at 80 %
+    title: Tables that fit in memory, at 80 %
     set: {workload.pgbench.scale: 12, servers.main.postgresql.shared_buffers: 200MB, start: null}
     observe: [servers.main.buffers.hit_ratio > 0.95]
     expect: [waits.IO.DataFileRead == 0, latency.read.mean < 140us]
 
 sweep:
   servers.main.postgresql.shared_buffers: [13MB, 26MB, 64MB, 102MB, 154MB, 200MB]
-sweep_expect: [latency.read.mean < 1.2 * 182us]        # 182 us is the latency at 10 %
+sweep_expect: [latency.read.mean < 1.2 * 182us]        # within the bounds of the variant ten
 
 claims:
   - id: D15

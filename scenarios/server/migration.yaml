@@ -40,6 +40,8 @@ observe:
 expect:
   - clients.app.latency.max > 14s
 
+base:
+  title: ADD COLUMN waits behind an open transaction
 variants:
   lock-timeout:
     title: ALTER gives up after 200 ms and is retried every 2 s

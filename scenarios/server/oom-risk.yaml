@@ -1,10 +1,10 @@
 name: oom-risk
 title: max_connections times work_mem must fit in memory for the moment when all sessions sort
 lesson: |
-  `work_mem` is a limit per sort or hash in each session, not a budget for the server. A report that
-  sorts 100,000 accounts needs 17 MB. With `work_mem` at 4 MB it uses 4 MB and spills the rest to
-  temporary files. A hundred sessions that run the report use a hundred times as much, on top of 1.3
-  MB per backend and shared buffers.
+  `work_mem` is a limit per sort or hash in each session, not a budget for the server. The report
+  here sorts more rows than fit in it. With `work_mem` at 4 MB it uses 4 MB and spills the rest to
+  temporary files. A hundred sessions that run the report use a hundred times as much, on top of
+  each backend's own memory and shared buffers.
 
   This host has 1 GB, of which 256 MB are shared buffers. 100 connections at 4 MB are 40 per cent of
   the memory, which is safe even when all sort at once. At 8 MB they are 80 per cent: the kernel
@@ -39,6 +39,8 @@ expect:
   - servers.main.oom_kills == 0
   - errors == 0
 
+base:
+  title: work_mem = 4MB for 100 connections
 variants:
   twice:
     title: work_mem = 8MB, 80 per cent of the memory

@@ -49,6 +49,8 @@ expect:
   - servers.main.cpu.utilization > 0.95
   - clients.app.latency.p50 > 100ms
 
+base:
+  title: ANALYZE draws an unlucky sample
 variants:
   analyzed-again:
     title: A second ANALYZE finds the truth and restores the plan

@@ -2,14 +2,14 @@ name: procarray-knee
 title: Idle connections slow down every snapshot before version 14, and hardly at all since
 lesson: |
   Every statement starts with a snapshot of the running transactions. Before version 14, taking one
-  visited an entry for every connection, idle or not, on cache lines that other cores keep writing:
-  about 4.5 ns each. 10,000 idle connections add at least 45 us to a lookup that needs 26 us of CPU
-  time, so the busy sessions achieve about a quarter of their normal throughput. Since version 14
-  only the IDs of running transactions are scanned, and the snapshot is reused if no writing
-  transaction has ended since. The same idle connections then cost nothing.
+  visited an entry for every connection, idle or not, on cache lines that other cores keep writing.
+  With 10,000 idle connections that takes longer than a lookup itself, so the busy sessions achieve
+  less than a third of their normal throughput. Since version 14 only the IDs of running
+  transactions are scanned, and the snapshot is reused if no writing transaction has ended since.
+  The same idle connections then cost nothing.
 
-  A few hundred idle connections are not a cliff in either version: 300 cost version 13 less than a
-  tenth of its throughput on such short lookups. Idle connections hold no lock and cause no lock
+  A few hundred idle connections are not a cliff in either version: with 300, version 13 keeps over
+  85 % of its throughput on such short lookups. Idle connections hold no lock and cause no lock
   waits; the only cost is the slower snapshot.
 seed: 113
 duration: 12.1s
@@ -39,6 +39,8 @@ expect:                                # as fast as without idle connections; be
   - throughput.tps > 0.95 * variants.alone.throughput.tps
   - servers.main.procarray.snapshot_time < 1us
 
+base:
+  title: Version 18 with 10,000 idle connections
 variants:
   alone:
     title: Version 18 without idle connections

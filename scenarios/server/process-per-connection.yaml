@@ -1,15 +1,15 @@
 name: process-per-connection
-title: Each connection's process costs 1.3 MB, and cold CPU caches when many take turns
+title: Each connection's process costs memory, and cold CPU caches when many take turns
 lesson: |
-  Postgres serves each connection with a separate process. A new, idle backend has 1.1 MB of private
-  memory and 0.2 MB of page tables and kernel memory. 1,000 of them take 1.3 GB and 5,000 take 6.6
-  GB, which the OS would otherwise use to cache files. Backends grow with use: catalog caches, page
-  tables for the buffers they touch, and sorts.
+  Postgres serves each connection with a separate process. A new, idle backend has over a megabyte
+  of private memory, page tables and kernel memory. Thousands of them take gigabytes, which the OS
+  would otherwise use to cache files. Backends grow with use: catalog caches, page tables for the
+  buffers they touch, and sorts.
 
-  Idle processes use no CPU. But 5,000 lookups per second need over three times as much CPU when
-  they are spread over 1,000 connections instead of 4. Between two lookups by one backend, hundreds
-  of others have run on its core and evicted its data from the CPU caches. Reloading it takes about
-  75 us, and the lookup itself under 30 us.
+  Idle processes use no CPU. But 5,000 lookups per second need over twice as much CPU when they are
+  spread over 1,000 connections instead of 4. Between two lookups by one backend, hundreds of others
+  have run on its core and evicted its data from the CPU caches. Reloading it takes over 50 us, and
+  the lookup itself under 35 us.
 seed: 10
 duration: 2.5s
 warmup: 1.5s                        # the postmaster forks 1,000 processes in 0.5 s
@@ -36,6 +36,8 @@ expect:                             # plus shared buffers and 25 kB per allowed 
   - servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000 < 1000 * 1.35M
   - servers.main.cpu.utilization < 0.001
 
+base:
+  title: 1,000 idle connections
 variants:
   five-thousand:
     title: 5,000 idle connections

@@ -5,8 +5,8 @@ lesson: |
   itself is quick, because the first change to each page has a full-page image in the WAL. The slow
   part is the end-of-recovery checkpoint, which writes every changed page before clients can
   connect. At 60 transactions per second, each changing about two pages, on a disk with 500 IOPS,
-  every second since the checkpoint adds a quarter of a second of downtime. More frequent
-  checkpoints shorten it, at the price of more full-page images. So does a faster disk.
+  every second since the checkpoint adds to the downtime. More frequent checkpoints shorten it, at
+  the price of more full-page images. So does a faster disk.
 seed: 5
 duration: 28s
 warmup: 1s
@@ -34,6 +34,8 @@ expect:
   - outage.write > 0.95 * servers.main.buffers.written_by.checkpointer / 500 * 1s
   - outage.write < servers.main.buffers.written_by.checkpointer / 500 * 1s + 0.5s
 
+base:
+  title: 20 s after the checkpoint
 variants:
   soon:
     title: 5 s after the checkpoint

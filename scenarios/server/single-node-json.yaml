@@ -3,16 +3,16 @@ title: One server with a warm cache serves tens of thousands of JSON operations 
 lesson: |
   An application reads and updates jsonb documents of 800 bytes by primary key, nine reads to one
   write, with prepared statements. All documents are in shared buffers. 20,000 operations per second
-  use 8 % of eight cores, and p99 is under 0.4 ms for reads and writes. At this size one server has
-  ample headroom.
+  use under 10 % of eight cores, and p99 is under 1 ms for reads and writes. At this size one server
+  has ample headroom.
 
-  Document size matters more than the rate. A document of 20 kB is compressed and stored in chunks
-  in the TOAST table. Every read decompresses all of it, and an update of one field compresses and
-  logs all of it again. The same load then takes five times the CPU, and a write takes four times as
-  long.
+  Document size matters more than the rate. A document of 20,000 bytes is compressed and stored in
+  chunks in the TOAST table. Every read decompresses all of it, and an update of one field
+  compresses and logs all of it again. The same load then takes over four times the CPU, and a write
+  takes over three times as long.
 
-  For loading, round trips matter most. Ten INSERTs in a transaction take 1.5 ms one at a time, and
-  0.6 ms as a pipeline or as one COPY.
+  For loading, round trips matter most. Ten INSERTs in a transaction take twelve round trips one at
+  a time, and are much faster as a pipeline or as one COPY.
 seed: 226
 duration: 1500ms
 warmup: 500ms
@@ -74,16 +74,18 @@ expect:
   - servers.main.cpu.utilization < 0.1
   - latency.write.p50 < 0.3ms
 
+base:
+  title: Documents of 800 bytes
 variants:
   large-documents:
-    title: documents of 20 kB, stored out of line
+    title: Documents of 20,000 bytes, stored out of line
     set:
       workload.statistics.documents.columns.doc: {width: 20000, stored_width: 7000}
     expect:
       - servers.main.cpu.utilization > 4 * base.servers.main.cpu.utilization
       - latency.write.p50 > 3 * base.latency.write.p50
   ingest:
-    title: three loaders commit ten documents at a time
+    title: Three loaders commit ten documents at a time
     set:
       duration: 300ms
       warmup: 100ms

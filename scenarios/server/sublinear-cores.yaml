@@ -3,10 +3,10 @@ title: Sixteen times the cores give sixteen times the throughput only if nothing
 lesson: |
   The server grows from 4 to 64 cores. Reads that need a millisecond of CPU time each share almost
   nothing, so 90 clients get 16 times the throughput. 60 clients cannot keep 64 cores busy and get
-  less than 13 times, because each uses at most one core, and none while its reply is on the
-  network. Writes gain far less, 3.2 times here. They wait for round trips and for the WAL, which is
-  flushed by one fsync at a time, and more cores shorten neither. With `synchronous_commit = off`
-  they gain 4.5 times, limited only by the round trips.
+  less, because each uses at most one core, and none while its reply is on the network. Writes gain
+  far less, under four times here. They wait for round trips and for the WAL, which is flushed by
+  one fsync at a time, and more cores shorten neither. With `synchronous_commit = off` they gain
+  more, limited only by the round trips.
 
   Real hosts lose more. Cores contend for cache lines (hot buffer headers, spinlocks, the
   ProcArray), share memory bandwidth, and lower their clock rate when all are busy. The model has
@@ -40,6 +40,8 @@ expect:                                              # 1.02 ms each, plus 0.16 m
   - throughput.tps > 0.95 * 4 / 1.18ms
   - throughput.tps < 1.05 * 4 / 1.18ms
 
+base:
+  title: Reads on 4 cores
 variants:
   reads-64:
     title: The same reads on 64 cores

@@ -1,17 +1,16 @@
 name: ten-x-growth
 title: 'From 70 % CPU to ten times the load in six months: how long each plan lasts'
 lesson: |
-  Today 5,000 reads and 500 writes per second keep 4 cores 70 % busy. The load will be ten times as
-  high in six months, a factor of 10 ^ (1/6) = 1.47 per month. A plan that handles c times today's
-  load lasts 6 * log10(c) months. The variants run each plan in the last month that it lasts, and in
+  Today 5,000 reads and 500 writes per second keep 4 cores about 70 % busy. The load will be ten
+  times as high in six months, a factor of 1.47 per month. A plan that handles c times today's load
+  lasts `6 * log10(c)` months. The variants run each plan in the last month that it lasts, and in
   the next.
 
-  Doing nothing handles 1 / 0.7 = 1.4 times the load and lasts less than a month. 16 cores handle
-  5.7 times and last 4.5 months. 64 cores handle 23 times and last eight months, but then there is
-  no larger host. Four 4-core replicas take the reads off the primary and last until month 4. Month
-  6 needs eight replicas, and an 8-core primary to stream to them. Replicas are not free, because
-  each replays all writes on top of its reads. Load grows by a factor, while each replica adds only
-  a fixed amount.
+  Doing nothing lasts less than a month. 16 cores last four months, but not five. 64 cores last all
+  six, but then there is no larger host. Four 4-core replicas take the reads off the primary and
+  last until month 4. The sixth month needs eight replicas, and an 8-core primary to stream to them.
+  Replicas are not free, because each replays all writes on top of its reads. Load grows by a
+  factor, while each replica adds only a fixed amount.
 seed: 21
 duration: 0.8s
 warmup: 0.5s
@@ -43,6 +42,8 @@ expect:
   - servers.main.cpu.utilization > 0.65
   - servers.main.cpu.utilization < 0.75
 
+base:
+  title: 4 cores under today's load
 variants:
   nothing-month-1:
     title: The same server after a month, at 1.47 times the load

@@ -7,7 +7,7 @@ lesson: |
   connection.
 
   At first the volume is the limit, at 400 IOPS. With the table in memory the limit is the fsync: it
-  takes 8 ms, and half of the sessions' time. With a fast disk the limit is the CPU, which is busy
+  takes 8 ms, and much of the sessions' time. With a fast disk the limit is the CPU, which is busy
   opening connections rather than running queries. Persistent connections remove that, and the
   clients' own pace remains. A change that does not address the first saturated resource achieves
   nothing: the last variant keeps connections open while the volume is the limit, and gains almost
@@ -47,6 +47,8 @@ expect:                                                 # storage
   - servers.main.cpu.utilization < 0.5
   - waits.IO.DataFileRead > 0.3
 
+base:
+  title: A slow volume, and a new connection for each transaction
 variants:
   in-memory:
     title: The table fits in memory

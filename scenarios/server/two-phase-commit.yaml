@@ -3,8 +3,8 @@ title: Two-phase commit costs two flushes per server, and blocks if the coordina
 lesson: |
   To change rows on two servers atomically, a coordinator tells each server to PREPARE the
   transaction and then to COMMIT it. This scenario simulates one of the two servers. Each phase is a
-  round trip and a flush, so a transfer takes 0.7 ms longer than with a plain COMMIT, and its row
-  stays locked until the slowest participant has prepared.
+  round trip and a flush, so a transfer takes 0.5 to 1.5 ms longer than with a plain COMMIT, and its
+  row stays locked until the slowest participant has prepared.
 
   At 3 s a coordinator dies between the phases. Only the coordinator knows the outcome, so the
   server keeps the prepared transaction. Its locks block any session that needs the row, and its
@@ -59,6 +59,8 @@ expect:
   - clients.teller.latency.max < 5.2s
   - servers.shard.xmin_horizon.held_by.prepared_transaction > 0.5
 
+base:
+  title: The coordinator dies between the phases
 variants:
   restart:
     title: The server is restarted meanwhile, and the row stays locked

@@ -1,15 +1,15 @@
 name: vacuum-monolith
-title: A thousandth of a large table changes, and throttled autovacuum reads two thirds of it
+title: A thousandth of a large table changes, and throttled autovacuum reads most of it
 lesson: |
   10,000 updates are spread over a table of 10 million rows. They are a thousandth of the rows, but
   touch one page in sixteen. Vacuum skips all-visible pages only in runs of 32 or more, so it reads
-  two thirds of the table and then the whole index. It uses a small buffer ring, so it does not
-  evict other pages from shared buffers.
+  most of the table and then the whole index. It uses a small buffer ring, so it does not evict
+  other pages from shared buffers.
 
   The cost-based delay, not the disk, sets the duration. A page read costs 2, a buffer hit 1 and a
-  dirtied page 20, and vacuum sleeps 2 ms for every 200. That is about 4 s here, or eleven minutes
-  for a 200 GB table. Ten times the cost limit is not ten times as fast, because the work itself
-  takes 0.7 s. Version 13 charges 10 per page read and takes three times as long on the same disk.
+  dirtied page 20, and vacuum sleeps 2 ms for every 200. That is 3.5 to 5.5 s here, and grows in
+  proportion to the table. Ten times the cost limit is not ten times as fast, because the work
+  itself takes time. Version 13 charges 10 per page read and takes 12 to 20 s on the same disk.
 seed: 5
 duration: 75s
 warmup: 5s
@@ -40,6 +40,8 @@ expect:
   - servers.main.tables.pgbench_accounts.vacuum_time.max < 5.5s
   - servers.main.tables.pgbench_accounts.bloat.max < 0.01
 
+base:
+  title: The default cost-based delay
 variants:
   higher-limit:
     title: Ten times the cost limit

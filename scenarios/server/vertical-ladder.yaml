@@ -3,13 +3,13 @@ title: A larger host costs a restart, and stops helping once the CPU is not the 
 lesson: |
   A 2-core server is overloaded and is moved to a 16-core host. Postgres shuts down cleanly, the
   volume is attached to the new host, and the server starts again, here after 30 seconds. No
-  acknowledged commit is lost, but clients are not served for 36 seconds: without a connect_timeout
+  acknowledged commit is lost, but clients are down for longer than that: without a connect_timeout
   they find the new host only when TCP next retries. Then all reconnect at once with a backlog.
 
   The gain depends on what the bottleneck was. Sixty sessions that write as fast as they can get
-  four times the throughput on 16 cores, and almost no more on 64. They wait for round trips and for
-  the WAL, and the 64 cores are 90 % idle. Scaling up stops helping when the CPU is no longer the
-  bottleneck, long before the price list ends.
+  over three times the throughput on 16 cores, and almost no more on 64. They wait for round trips
+  and for the WAL, and the 64 cores are mostly idle. Scaling up stops helping when the CPU is no
+  longer the bottleneck, long before the price list ends.
 seed: 8
 duration: 50s
 warmup: 2s
@@ -39,6 +39,8 @@ expect:
   - outage.write < 1.5s + 35s   # the reconnect delay, then TCP's SYN retries at 19 and 35 s
   - commits.lost == 0
 
+base:
+  title: A move from 2 to 16 cores under load
 variants:
   busy-2:
     title: Maximum write throughput on 2 cores

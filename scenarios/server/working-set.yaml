@@ -2,16 +2,16 @@ name: working-set
 title: Lookups run at memory speed until the working set outgrows memory, then at disk speed
 lesson: |
   A page is in shared buffers, in the OS cache or on disk. The first costs almost nothing and the
-  second a 2 us copy. A disk read costs 0.1 ms locally, or 1 ms from a network volume. On a 1 GB
-  host, 128 MB of shared buffers hold a 75 MB table completely. With 750 MB, two in three accesses
-  to a heap or leaf page miss shared buffers, but latency is the same because the OS cache has the
-  pages. 3 GB do not fit, and the median lookup takes nearly twice as long on a local disk and nine
-  times as long on a network volume.
+  second a copy in memory. A disk read costs 0.1 ms locally, or 1 ms from a network volume. On a
+  1 GB host, 128 MB of shared buffers hold a 75 MB table completely. With 750 MB, most accesses to a
+  heap or leaf page miss shared buffers, but latency is the same because the OS cache has the pages.
+  3 GB do not fit, and the median lookup takes a disk read longer, which hurts most on a network
+  volume.
 
   The shared-buffer hit ratio does not distinguish these cases. With half of the memory as shared
-  buffers (`bigger-pool`), it is 67 % for 3 GB, against 69 % for the 750 MB at memory speed,
-  yet every other lookup waits for the disk. The wait event `DataFileRead` does distinguish them.
-  The fix is more memory or a smaller working set.
+  buffers (`bigger-pool`), it is about as high for 3 GB as for the 750 MB at memory speed, yet the
+  median lookup waits for the disk. The wait event `DataFileRead` does distinguish them. The fix is
+  more memory or a smaller working set.
 seed: 14
 duration: 3s
 warmup: 1s
@@ -39,6 +39,8 @@ expect:                                              # it fits in shared buffers
   - servers.main.buffers.reads == 0
   - latency.read.p99 < 0.1ms + 0.05ms
 
+base:
+  title: 75 MB, which fits in shared buffers
 variants:
   os-cache:
     title: 750 MB, which fits in the OS cache

@@ -2,14 +2,14 @@ name: citus-4-workers
 title: Citus workers share the queries that name a tenant, and all work on those that do not
 lesson: |
   A report for one tenant runs on the worker that holds the tenant's shard. One single-core worker
-  serves 160 a second, and four serve 670.
+  serves 150 to 175 a second, and throughput grows with the workers.
 
-  A lookup by order ID does not name the tenant, so it runs on all 32 shards and takes 2.9 ms to
-  find one row. With the table distributed by ID, it takes 0.5 ms, but then every tenant report
-  touches all 32 shards. Choose the column that the frequent queries filter on.
+  A lookup by order ID does not name the tenant, so it runs on all 32 shards to find one row. With
+  the table distributed by ID, it runs on one, but then every tenant report touches all 32 shards.
+  Choose the column that the frequent queries filter on.
 
   Hashing spreads tenants evenly, but not their load. When a few tenants send most of the queries,
-  the busiest worker gets 1.8 times the average.
+  the busiest worker gets over 1.5 times the average.
 seed: 184
 duration: 1500ms
 warmup: 500ms
@@ -53,6 +53,8 @@ expect:
   - errors == 0
   - transactions.by_tenant.shards_touched.max == 1
 
+base:
+  title: Tenant reports on four workers
 variants:
   one-worker:
     title: One worker

@@ -2,12 +2,13 @@ name: citus-failover
 title: A lost Citus worker stops its shards, and a lost coordinator stops everything
 lesson: |
   The coordinator and each worker are separate Patroni clusters that share one etcd. When a worker
-  loses power, transactions that touch its shards fail for about 22 s, until its standby is
-  promoted. Transactions on the other worker still commit, so write downtime understates the outage.
+  loses power, transactions that touch its shards fail until its standby is promoted. Transactions
+  on the other worker still commit, so write downtime understates the outage.
 
-  In the variant `coordinator`, nothing commits for about 22 s, and prepared transactions keep their
-  locks on the workers. The promoted standby then commits those whose decision it has received, and
-  rolls back the others. Replication is synchronous, so no acknowledged commit is lost.
+  In the variant `coordinator`, nothing commits during the failover, and prepared transactions keep
+  their locks on the workers. The promoted standby then commits those whose decision it has
+  received, and rolls back the others. Replication is synchronous, so no acknowledged commit is
+  lost.
 seed: 7
 duration: 32s
 warmup: 2s
@@ -59,6 +60,8 @@ expect:
   - commits.lost == 0
   - failover.total.max < 30s
 
+base:
+  title: A worker loses power
 variants:
   coordinator:
     title: The coordinator loses power between the two phases of a commit

@@ -5,8 +5,8 @@ lesson: |
   four moves 4 of the 8 shards, one at a time. Each is copied while the application keeps writing to
   it, then catches up on those changes, and blocks writes only for the switch.
 
-  No statement fails and no commit is lost. The slowest takes about 7 ms instead of 0.6 ms, which
-  is the time that a session needs to open its first connection to a new worker.
+  No statement fails and no commit is lost. The slowest statements are those for which a session
+  opens its first connection to a new worker.
 seed: 185
 duration: 30s
 warmup: 1s

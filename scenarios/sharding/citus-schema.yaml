@@ -8,8 +8,8 @@ lesson: |
   by tenant: "Distributed relations cannot have UNIQUE, EXCLUDE, or PRIMARY KEY constraints that do
   not include the partition column". Checking an address in the application asks all 8 shards.
 
-  CREATE INDEX runs on all workers at once and commits in two phases. It takes about 0.35 s on four
-  workers and 1.4 s on one. Writes to the table wait for that long, on every shard; reads continue.
+  CREATE INDEX runs on all workers at once and commits in two phases. It is therefore faster on four
+  workers than on one. Writes to the table wait for the whole build, on every shard; reads continue.
   The model builds a worker's shards one after another. Citus uses idle cores, and would be faster.
 seed: 188
 duration: 2s
@@ -77,6 +77,8 @@ expect:
   - transactions.one_month.partitions_scanned.max == 1
   - transactions.all_months.partitions_scanned.min == 12
 
+base:
+  title: Queries with and without the tenant and the month
 variants:
   create-index:
     title: An index is built on all shards while users log in

@@ -1,18 +1,19 @@
 name: citus-two-phase
 title: A Citus transaction on two workers needs two-phase commit, and its coordinator
 lesson: |
-  A deposit changes one row, so the coordinator forwards it and one worker commits: 1.6 ms. A
-  transfer between two workers takes 6.8 ms. Each worker needs a BEGIN and an UPDATE, then both
-  prepare, the coordinator flushes its decision, and both commit. That cost depends on the workers in
-  the transaction, not on the size of the cluster: with 64 workers a transfer still takes 6.8 ms.
-  What grows is the share of transfers that span workers, from 3 in 4 to nearly all.
+  A deposit changes one row, so the coordinator forwards it and one worker commits. A transfer
+  between two workers takes over three times as long. Each worker needs a BEGIN and an UPDATE, then
+  both prepare, the coordinator flushes its decision, and both commit. That cost depends on the
+  workers in the transaction, not on the size of the cluster: with 64 workers a transfer takes about
+  as long as with four. What grows is the share of transfers that span workers, from 3 in 4 to
+  nearly all.
 
   If the coordinator crashes between the phases, both workers keep the prepared transaction and its
   row locks for the 5 s that it is down. It commits them as soon as it restarts.
 
   Two clients that update the same accounts in opposite order deadlock, and neither worker sees the
-  cycle. The coordinator finds the first within 2 s and then checks every 100 ms. They commit 9
-  transfers a second, against 119 when both use the same order.
+  cycle. The coordinator finds the first within 2 s and then checks every 100 ms. They commit far
+  fewer transfers than when both use the same order.
 seed: 189
 duration: 2s
 warmup: 1s
@@ -64,6 +65,8 @@ expect:
   - errors == 0
   - transactions.transfer.latency.p50 > 3 * transactions.deposit.latency.p50
 
+base:
+  title: Deposits and transfers on four workers
 variants:
   sixty-four-workers:
     title: 64 workers

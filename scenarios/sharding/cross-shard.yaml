@@ -1,13 +1,13 @@
 name: cross-shard
 title: Work within one shard is cheap; work across shards is slower or not atomic
 lesson: |
-  Accounts are sharded by ID modulo 4, one zone away from the application. A transfer within a shard
-  takes 6.3 ms. Across two shards it takes 10.5 ms, because each server needs its own BEGIN and
-  COMMIT, and 13.5 ms with two-phase commit. A search without a single key asks all four servers.
+  Accounts are sharded by ID modulo 4, one zone away from the application. A transfer across two
+  shards takes longer than within one, because each server needs its own BEGIN and COMMIT, and
+  longer still with two-phase commit. A search without a single key asks all four servers.
 
-  Best-effort commit is not atomic: when a shard crashes, 4 transfers are committed on one server
+  Best-effort commit is not atomic: when a shard crashes, some transfers are committed on one server
   and missing on the other. Two-phase commit leaves none, but prepared transactions keep their locks
-  for 2 s, until the server is back and recovery resolves them. Dual writes during a migration are
+  until the server is back and recovery resolves them. Dual writes during a migration are
   best-effort commits too, and diverge in the same way.
 seed: 192
 duration: 3s
@@ -70,6 +70,8 @@ expect:
   - transactions.transfer.latency.p50 > transactions.local_transfer.latency.p50 + 2ms
   - errors == 0
 
+base:
+  title: Best-effort commits across shards
 variants:
   two-phase:
     title: Cross-shard transactions use two-phase commit

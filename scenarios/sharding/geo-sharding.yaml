@@ -1,9 +1,9 @@
 name: geo-sharding
 title: Geo-sharding keeps rows in their region, until a standby or a move copies them out
 lesson: |
-  Each region holds its own range of accounts. A European client reads a European row in 0.3 ms. A
-  query over all three ranges waits for Singapore and takes 183 ms, or fails if queries from other
-  regions are refused.
+  Each region holds its own range of accounts. A European client reads a European row in under 2 ms.
+  A query over all three ranges waits for Singapore and takes over 150 ms, or fails if queries from
+  other regions are refused.
 
   Data residency covers copies too. A standby in another region is the usual protection against a
   regional outage, and it stores the European rows in the United States.
@@ -38,6 +38,8 @@ expect:
   - clients.europe.latency.p99 < 2ms
   - clients.analyst.latency.min > 150ms
 
+base:
+  title: Each region holds only its own rows
 variants:
   refuse:
     title: Queries from other regions are refused

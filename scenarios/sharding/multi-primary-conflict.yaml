@@ -1,8 +1,8 @@
 name: multi-primary-conflict
 title: Two primaries write to the same rows, and conflict resolution discards commits
 lesson: |
-  Each region writes to its own primary in about a millisecond, although the regions are 80 ms apart.
-  The price is conflicts. Each server updates each of 100 rows once a second, so a write crosses one
+  Each region writes to its own primary at local latency, although the regions are 80 ms apart. The
+  price is conflicts. Each server updates each of 100 rows once a second, so a write crosses one
   from the other server with probability 1 − e^(−1/s × 80 ms), about 8 %. One write of each pair is
   discarded. Its client was told that it had committed, and sees no error.
 
@@ -44,6 +44,8 @@ expect:
   - commits.lost == multi_primary.lost_updates
   - multi_primary.diverged_rows == 0
 
+base:
+  title: The last update wins
 variants:
   wide:
     title: The writes are spread over 10,000 rows

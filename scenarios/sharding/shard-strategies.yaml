@@ -1,13 +1,13 @@
 name: shard-strategies
 title: The sharding strategy decides how many rows move, and where the hot spot is
 lesson: |
-  A fifth server joins four. With a hash modulo the number of servers, 80% of the rows move, all in
-  one cutover. With 20 fixed buckets, the new server takes four buckets and 20% move. Splitting a
-  range moves only that part, 12.5% here, and a directory can move a single key.
+  A fifth server joins four. With a hash modulo the number of servers, four rows in five move, all
+  in one cutover. With 20 fixed buckets, the new server takes four buckets and one row in five
+  moves. Splitting a range moves only that part, and a directory can move a single key.
 
   Ranges have a hot spot: when only the newest IDs are written, the last server gets every write.
-  Hashing spreads the same writes to within 2% of even, but a query for a range of IDs must then ask
-  every server.
+  Hashing spreads the same writes almost evenly, but a query for a range of IDs must then ask every
+  server.
 seed: 191
 duration: 5s
 warmup: 500ms
@@ -42,6 +42,8 @@ expect:
   - resharding.moved_fraction < 0.81
   - errors == 0
 
+base:
+  title: A hash modulo the number of servers
 variants:
   buckets:
     title: Keys are hashed to 20 fixed buckets
@@ -77,7 +79,7 @@ claims:
     says: With hash modulo the number of shards, adding a shard moves most of the rows
     source: common advice
     expect: [resharding.moved_fraction > 0.5]
-    by_construction: going from modulo 4 to modulo 5 moves four keys in five
+    by_construction: going from four servers to five moves four keys in five
   - id: D198
     says: A router with ranges of IDs spreads the load over its shards
     source: common advice

@@ -6,7 +6,7 @@ lesson: |
   the accounts server is saturated while the other is nearly idle.
 
   Partitions of the accounts would all stay on that server. Sharding them by range puts both servers
-  to work, and the same clients get 10,400 transactions per second instead of 8,600.
+  to work, and the same clients get more throughput.
 seed: 199
 duration: 150ms
 warmup: 50ms
@@ -40,6 +40,8 @@ expect:
   - servers.accounts.cpu.utilization > 0.9
   - servers.staff.cpu.utilization < 0.3
 
+base:
+  title: A server for each service
 variants:
   one-server:
     title: All tables are on one server

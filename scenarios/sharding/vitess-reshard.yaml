@@ -1,14 +1,14 @@
 name: vitess-reshard
 title: Splitting shards under load pauses writes only for the cutover
 lesson: |
-  Two servers are split into four, as Vitess does it: copy, catch up, then switch. The copy of 78 MB
-  takes 1.9 s while the application runs. The cutover then holds writes to the moving shards for 1
-  s, nearly all of it the assumed time to publish the new shard map. No transaction fails, and no
-  read takes more than 8 ms. A cutover must wait for open writing transactions, so one slow
-  transaction stretches it to 3.1 s.
+  Two servers are split into four, as Vitess does it: copy, catch up, then switch. The copy is made
+  while the application runs. The cutover then holds writes to the moving shards for about 1 s,
+  nearly all of it the assumed time to publish the new shard map. No transaction fails, and no read
+  takes more than 50 ms. A cutover must wait for open writing transactions, so one slow transaction
+  stretches it to over 2.5 s.
 
-  Hashing does not help with a hot tenant: its server gets three times the queries of the other. A
-  directory entry gives that tenant a server of its own.
+  Hashing does not help with a hot tenant: its server gets most of the queries. A directory entry
+  gives that tenant a server of its own.
 seed: 193
 duration: 8s
 warmup: 500ms
@@ -53,6 +53,8 @@ expect:
   - clients.writers.latency.max > 0.9s
   - clients.readers.latency.max < 50ms
 
+base:
+  title: Two servers are split into four
 variants:
   long-transaction:
     title: A transaction is open when the cutover begins

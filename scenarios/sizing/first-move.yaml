@@ -45,6 +45,8 @@ workload:
 
 expect: [errors == 0, latency.p99 < 2ms]
 
+base:
+  title: A healthy server
 variants:
   refused:
     title: '1. Connections are refused'

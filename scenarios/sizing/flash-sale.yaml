@@ -26,6 +26,8 @@ expect:
   - clients.app.queue.longest_wait > 1s
   - throughput.tps > 0.99 * clients.app.offered.tps
 
+base:
+  title: One branch row
 variants:
   spread:
     title: 20 branch rows

@@ -1,12 +1,12 @@
 name: one-large-or-four-small
 title: One 16xlarge against four 4xlarge at the same price
 lesson: |
-  A db.r6g.16xlarge and four db.r6g.4xlarge have the same 64 cores and the same list price, $5,256
-  a month, and both serve about 1,270 CPU-heavy reads a second. The four also need four disks.
+  A db.r6g.16xlarge and four db.r6g.4xlarge have the same 64 cores and the same list price, and both
+  serve about as many CPU-heavy reads a second. The four also need four disks.
 
   They are not the same for writes, which only the primary's 16 cores take: under a quarter of the
   throughput. When the large server crashes, nothing is served. When one of the three standbys
-  crashes, 800 reads a second still are, but those sent to it fail, and the loss of the primary
+  crashes, over 700 reads a second still are, but those sent to it fail, and the loss of the primary
   would stop all writes until a failover.
 seed: 219
 duration: 2s
@@ -34,6 +34,8 @@ workload:
 
 expect: [throughput.tps > 1200, throughput.tps < 1300]
 
+base:
+  title: One db.r6g.16xlarge
 variants:
   four:
     title: A primary and three standbys share the reads
@@ -89,4 +91,4 @@ claims:
     source: common advice
     variant: standby-crashes
     expect: [throughput.tps > 0.65 * 1270]
-    fact: The loss is over a third, and the reads sent to the crashed standby fail
+    fact: The loss is larger, and the reads sent to the crashed standby fail

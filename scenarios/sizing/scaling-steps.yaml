@@ -4,14 +4,14 @@ lesson: |
   A single-core server spends 4 ms on each transaction, of which a fifth are writes. Reads go to 100
   hot rows. Prices are round numbers: $200 for a database host and $100 for any other.
 
-  | Step            | Per second | Monthly | Unlocks          | Adds                   |
-  | --------------- | ---------- | ------- | ---------------- | ---------------------- |
-  | None, or tuning | 240        | $200    |                  |                        |
-  | A pooler        | 240        | $300    | More connections | A hop                  |
-  | 4 replicas      | 1,050      | $1,000  | Reads            | Replication lag        |
-  | 8 replicas      | 1,160      | $1,800  | Little more      | Replication lag        |
-  | A cache         | 1,210      | $300    | Hot reads        | Invalidation           |
-  | 8 Citus workers | 1,420      | $1,700  | Writes           | A hop, a key to choose |
+  | Step            | Throughput                   | Unlocks          | Adds                   |
+  | --------------- | ---------------------------- | ---------------- | ---------------------- |
+  | Tuning          | Unchanged                    |                  |                        |
+  | A pooler        | Unchanged                    | More connections | A hop                  |
+  | 4 replicas      | Over four times as high      | Reads            | Replication lag        |
+  | 8 replicas      | Limited by the writes        | Little more      | Replication lag        |
+  | A cache         | The same, at far lower cost  | Hot reads        | Invalidation           |
+  | 8 Citus workers | Beyond one primary's ceiling | Writes           | A hop, a key to choose |
 
   A step helps only if it relieves the bottleneck: tuning and pooling do nothing for this CPU. Both
   replicas and the cache stop at the primary's 250 writes a second, which only sharding passes. No
@@ -49,6 +49,8 @@ observe: [latency.count > 100]
 # One core completes at most 1 s / 4 ms = 250 transactions a second.
 expect: [throughput.tps > 220, throughput.tps < 250, cost.instances == 200]
 
+base:
+  title: One single-core server
 variants:
   tune:
     title: Larger shared buffers and rarer checkpoints
@@ -147,7 +149,7 @@ claims:
     source: common advice
     variant: citus-8
     expect: [throughput.write > 1.1 * 250]
-    fact: The margin is within the noise of this short run; seeds 1 to 3 give 264 to 300 writes a second
+    fact: The margin is within the noise of this short run
   - id: D212
     says: From one server to replicas, capacity grows by about an order of magnitude
     source: common advice

@@ -2,7 +2,7 @@ name: size-or-rate
 title: The size of a database does not say which architecture it needs
 lesson: |
   A common ladder picks the architecture by size: one server below 10 GB, and sharding above 10 TB.
-  Here one single-core server answers 500 transactions a second on 12 TB within 2 ms, because a
+  Here one single-core server answers 500 transactions a second on 12 TB within 10 ms, because a
   lookup by key reads only a few pages. The same server is overloaded by 20,000 a second on 150 MB.
 
   The rate and the cost of the statements decide when a server runs out. Size decides how long
@@ -25,6 +25,8 @@ workload:
 
 expect: [latency.p99 < 10ms]
 
+base:
+  title: A small database at a low rate
 variants:
   small-and-busy:
     title: 150 MB at 20,000 transactions a second

@@ -1,16 +1,16 @@
 name: alloydb-htap
 title: AlloyDB's columnar engine speeds up reports while their columns fit and stay valid
 lesson: |
-  The column store has room for the two integer columns of `report`, 8 MB, but not for the 85 MB of
-  `filler` that `wide` reads. `report` takes 25 ms instead of 50 ms, and `wide` still scans the heap.
-  `pgherd at alloydb-htap 8s g_columnar_columns` lists what is resident. The cost of a columnar scan
-  is an assumption, and the aggregate above it is not accelerated; Google claims up to 100 times.
+  The column store has room for the two integer columns of `report`, but not for the `filler` that
+  `wide` reads. `report` gets faster, and `wide` still scans the heap. `pgherd at alloydb-htap 8s
+  g_columnar_columns` lists what is resident. The cost of a columnar scan is an assumption, and the
+  aggregate above it is not accelerated; Google claims up to 100 times.
 
   An update invalidates its whole block, which scans then read from the heap until a background job
-  refreshes it. With five times the updates, 15% of the blocks are invalid and `report` takes 31 ms.
+  refreshes it. With five times the updates, more blocks are invalid and `report` slows down.
 
-  Reports still compete with orders for the two CPUs: the 99th percentile of an order is 5.6 ms, as
-  it is without the column store. On a read pool node they leave it at 2.2 ms.
+  Reports still compete with orders for the two CPUs, and raise the 99th percentile of an order with
+  or without the column store. On a read pool node they leave it alone.
 seed: 38
 duration: 12s
 warmup: 2s
@@ -56,6 +56,8 @@ claims:
     source: common advice
     expect: [latency.write.p99 < 1.5 * latency.write.p50]
 
+base:
+  title: The columnar engine is on
 variants:
   row-store:
     title: The columnar engine is off

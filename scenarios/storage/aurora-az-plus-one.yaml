@@ -4,8 +4,8 @@ lesson: |
   Each zone has two of the six copies, and a commit needs four, so losing a zone costs no downtime.
   With one more node down, three copies remain. Reads go on, because a read needs one complete copy,
   but commits wait. Three copies are a read quorum, from which the lost one is rebuilt: writes
-  resume after 11 s, nearly all of it the estimated delay before a repair starts. With two copies
-  left, nothing can be rebuilt and writes wait for the nodes to return. No commit is lost.
+  resume after 10 to 15 s, nearly all of it the estimated delay before a repair starts. With two
+  copies left, nothing can be rebuilt and writes wait for the nodes to return. No commit is lost.
 
   A slow node does not delay commits, which take the four fastest answers.
 seed: 23
@@ -51,6 +51,8 @@ claims:
     expect: [outage.write > 10s, outage.read < 100ms, commits.lost == 0]
     by_construction: the model's quorums are four of six for writes and three for reads
 
+base:
+  title: One zone fails
 variants:
   plus-one:
     title: A storage node in zone b fails too

@@ -2,10 +2,9 @@ name: aurora-commit-path
 title: Aurora sends only WAL, to six copies, and writes no pages
 lesson: |
   An Aurora writer sends WAL to six storage nodes and commits when four have it. It writes no pages
-  and no full-page images, so a commit sends 2.9 kB in all. RDS Multi-AZ mirrors WAL, images and
-  checkpoint writes: 68 kB per commit with the small max_wal_size used here. The median transaction
-  takes 2.2 ms against 3.9 ms. At this low rate few commits share a batch, so Aurora sends more
-  messages, not fewer: 5.9 per commit against 3.1.
+  and no full-page images. RDS Multi-AZ mirrors WAL, images and checkpoint writes, which is many
+  times the bytes per commit with the small max_wal_size used here. Its transactions also take
+  longer. At this low rate few commits share a batch, so Aurora sends more messages, not fewer.
 
   The storage builds pages from WAL, so evicted pages come back current, also after a crash. The
   volume grows with the data, where a disk of fixed size fills up.
@@ -85,6 +84,8 @@ claims:
     fact_source: Verbitski et al., SIGMOD 2017, section 3.2
     by_construction: the model's Aurora writes only WAL and reads pages from storage
 
+base:
+  title: Aurora
 variants:
   mirrored:
     title: RDS Multi-AZ, which mirrors every write of its volume

@@ -1,10 +1,11 @@
 name: aurora-failover
 title: An Aurora reader takes over on the shared volume, whatever its size
 lesson: |
-  A reader already shares the writer's volume, so it has nothing to copy or replay. It restarts, reads
-  the end of the WAL from a quorum and raises the epoch, which fences the old writer. That takes 10 s
-  for 16 MB of data and for 16 GB. With 15.5 s of detection and the DNS change, writes are down for
-  28 s. The detection and restart times are inputs, chosen to match Amazon's published totals.
+  A reader already shares the writer's volume, so it has nothing to copy or replay. It restarts,
+  reads the end of the WAL from a quorum and raises the epoch, which fences the old writer. That
+  takes as long for a small database as for a large one. Writes are also down while the failure is
+  detected and the DNS record changes. The detection and restart times are inputs, chosen to match
+  Amazon's published totals.
 seed: 41
 duration: 45s
 warmup: 1s
@@ -55,6 +56,8 @@ claims:
     expect: [failover.total.max < 5s]
     by_construction: the model's failover times are parameters taken from the vendor's figures
 
+base:
+  title: The writer's host loses power
 variants:
   large:
     title: A database a thousand times as large

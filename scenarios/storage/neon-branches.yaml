@@ -2,16 +2,16 @@ name: neon-branches
 title: A Neon branch copies nothing, and stores only its own changes
 lesson: |
   At 10 s, `preview` branches from the state that `main` had at 5 s. It reads unchanged pages from
-  its parent's layers, so it stores nothing until it is written to. A test run of 92 transactions
-  adds 1.5 MB of WAL, mostly full-page images, whether the database has 150 MB or 10 TB. With the
-  compute suspended 5 s later, 200 such branches take 300 MB and 0.14 compute unit hours.
+  its parent's layers, so it stores nothing until it is written to. A test run adds under 5 MB of
+  WAL, mostly full-page images, whether the database is small or has 10 TB. Its compute is suspended
+  5 s later, and from then on the branch costs only that storage.
 
   The time to create a branch (`creation_time`, 500 ms) and to provide its compute
   (`provision_time`, 400 ms) are inputs, so the run is no evidence for them. It shows that no step
-  depends on the size of the database. pg_basebackup, by contrast, needs 17 s for 15 GB.
+  depends on the size of the database. pg_basebackup, by contrast, copies every byte.
 
   A read-only compute in the past shares only the pageserver with `main`, whose commits keep their
-  latency of 3.3 ms. The values that its queries return are not simulated.
+  latency. The values that its queries return are not simulated.
 seed: 31
 duration: 24s
 warmup: 0s
@@ -41,6 +41,8 @@ workload:
 observe: [neon.preview.branch.behind > 0]
 expect: [errors == 0, neon.preview.branch.bytes < 5MB, neon.preview.suspensions == 1]
 
+base:
+  title: A test run on a branch of a small database
 variants:
   idle:
     title: Nothing connects to the branch

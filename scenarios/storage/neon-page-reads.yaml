@@ -2,15 +2,13 @@ name: neon-page-reads
 title: On Neon, a cache miss costs a round trip and the replay of the page's WAL records
 lesson: |
   Shared buffers are tiny here and the local file cache is off, so most pages come from the
-  pageserver: in 0.5 ms within a zone and 1.2 ms from another, against about 0.1 ms from a local
-  NVMe drive. A lookup that misses twice takes 1.3 ms instead of 0.34 ms from the file cache.
-
-  A scan that requests 1,640 pages one at a time takes 0.8 s instead of 8 ms. With enough buffers
-  to request pages ahead it takes 0.18 s.
+  pageserver. Each costs a round trip on top of the read from its drive, and more from another zone.
+  The file cache avoids that. A scan that requests its pages one at a time pays the round trip for
+  each, and is much faster with enough buffers to request pages ahead.
 
   The pageserver rebuilds a page from an image and the WAL records after it. Updates lengthen this
-  delta chain to 44 records on average, and a request to 0.63 ms. Image layers, made very frequent
-  here, cut the chain to about one record. The pageserver's CPU times are estimates.
+  delta chain to over 10 records on average, which slows each request. Image layers, made very
+  frequent here, cut the chain to fewer than 3 records. The pageserver's CPU times are estimates.
 seed: 28
 duration: 8s
 warmup: 4s
@@ -46,6 +44,8 @@ expect:                                    # a round trip, the request and one d
   - servers.pg1.neon.getpage.p50 > 0.3ms + 0.1ms
   - servers.pg1.neon.getpage.p50 < 0.3ms + 0.1ms + 0.2ms
 
+base:
+  title: Pages come from a pageserver in the same zone
 variants:
   file-cache:
     title: The local file cache holds the table
@@ -57,7 +57,7 @@ variants:
     set: {servers.pg1.storage.pageservers: [b]}
     expect: [servers.pg1.neon.getpage.p50 > 1ms + 0.1ms]
   scan:
-    title: A scan of 1,640 uncached pages
+    title: A scan of uncached pages
     set: {workload.clients.app: {zone: a, count: 1, rate: 1/s, run: scan, connect: pg1}}
     expect: [latency.read.p50 > 100ms]
   scan-prefetch:

@@ -2,14 +2,13 @@ name: neon-scale-to-zero
 title: A Neon compute stops when idle, wakes with cold caches, and grows under load
 lesson: |
   A request arrives every 10 minutes. The compute is suspended 5 minutes after each, which halves
-  its compute hours, and the next request takes 460 ms instead of 8 ms. Of that, 400 ms is
+  its compute hours, and the next request waits for it to start. Most of that wait is
   `provision_time`, an input chosen to match the vendor's figure, so the run is no evidence for how
-  fast Neon wakes. The caches are empty afterwards: in `warm-up`, the median query takes 0.85 ms in
-  the first 3 s and 0.44 ms later.
+  fast Neon wakes. The caches are empty afterwards: in `warm-up`, the median query is slower at
+  first than later.
 
-  Autoscaling follows the one-minute load average, so it lags a sudden load. Reports queue for up
-  to 2 s until the compute has grown from 0.5 to 1.5 CU, and no session is closed. At a fixed
-  0.5 CU, they queue for up to 15 s.
+  Autoscaling follows the one-minute load average, so it lags a sudden load. Reports queue until the
+  compute has grown, and no session is closed. At a fixed 0.5 CU, they queue far longer.
 
   The proxy itself does not pool. On the direct endpoint, most of 1,000 clients are refused at
   `max_connections`. The pooled endpoint serves them all on at most 90 backends.
@@ -39,6 +38,8 @@ workload:
 observe: [neon.main.wake.count == 3]
 expect: [errors == 0, neon.main.cold_starts == 1, neon.main.active < 0.52]
 
+base:
+  title: The compute is suspended between requests
 variants:
   always-on:
     title: Scale to zero is disabled

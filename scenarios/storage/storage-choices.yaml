@@ -1,14 +1,14 @@
 name: storage-choices
 title: One workload on local NVMe, EBS, RDS Multi-AZ, Aurora, Neon and AlloyDB
 lesson: |
-  The base is Patroni with an asynchronous standby on local NVMe. Every variant has 2 vCPUs and 16 GB
-  per server, and starts with cold caches. The primary's zone is cut off for a second, and then its
-  host fails. The table "storage compared" sums up the result.
+  `local-nvme` is Patroni with an asynchronous standby on local NVMe. Every variant has 2 vCPUs and
+  16 GB per server, and starts with cold caches. The primary's zone is cut off for a second, and
+  then its host fails.
 
-  A local drive commits in 0.06 ms and reads a page in 0.09 ms, but the commits that had not reached
-  the standby are lost, as they are on EBS. The other four lose nothing, because a commit waits for
-  another zone: 1 ms on Aurora, Neon and AlloyDB, and 2.2 ms for the mirrored volume of RDS. Their
-  cache misses take 0.3 to 0.7 ms; for the separated systems these rest on assumed storage hardware.
+  A local drive commits and reads a page fastest, but the commits that had not reached the standby
+  are lost, as they are on EBS. The other four lose nothing, because a commit waits for another
+  zone, which takes longest on the mirrored volume of RDS. Their cache misses cross the network too;
+  for the separated systems, those times rest on assumed storage hardware.
 
   Aurora and AlloyDB send the fewest bytes, as their WAL has no full-page images. The others log an
   image for most commits here, because the run begins at a checkpoint.
@@ -52,6 +52,9 @@ expect:
   - storage.flush_latency.p50 < 0.5ms
   - commits.lost > 0
 
+base:
+  name: local-nvme
+  title: Patroni on EC2 with local NVMe drives
 variants:
   ebs:
     title: Patroni on EC2 with gp3 volumes
