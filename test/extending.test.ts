@@ -6,8 +6,8 @@ import { ROOT } from './helpers/source.ts';
 const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 const squeeze = (text) => text.replace(/\s+/g, ' ').trim();
 
-it('every example of docs/extending.md is an excerpt of the file that it names', () => {
-  const examples = [...read('docs/extending.md').matchAll(/^```ts\n\/\/ (\S+)\n([\s\S]*?)^```/gm)];
+it('every example of src/EXTENDING.md is an excerpt of the file that it names', () => {
+  const examples = [...read('src/EXTENDING.md').matchAll(/^```ts\n\/\/ (\S+)\n([\s\S]*?)^```/gm)];
   expect(examples.length).toBeGreaterThanOrEqual(3);
   for (const [, path, code] of examples) expect(squeeze(read(path))).toContain(squeeze(code));
 });

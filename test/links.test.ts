@@ -1,4 +1,4 @@
-/** Links in the shipped Markdown lead to files that are shipped too. */
+/** Links in the shipped Markdown lead to shipped files, and the source names only real pages. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { expect, test } from 'vitest';
@@ -24,18 +24,39 @@ function linksOf(page) {
   );
 }
 
+const isBroken = ({ to, anchor }) =>
+  !existsSync(join(ROOT, to)) || (anchor !== undefined && !anchorsOf(to).includes(anchor));
+
 test('every link leads to a shipped file and an existing heading', () => {
   const broken = PAGES.flatMap(linksOf).filter(
-    ({ to, anchor }) =>
-      !SHIPPED.includes(to.split('/')[0]) ||
-      !existsSync(join(ROOT, to)) ||
-      (anchor !== undefined && !anchorsOf(to).includes(anchor)),
+    (link) => !SHIPPED.includes(link.to.split('/')[0]) || isBroken(link),
   );
   expect(broken).toEqual([]);
 });
 
-test('the README links to every page of the manual', () => {
-  const linked = linksOf('README.md').map(({ to }) => to);
+test('the contents link to every page of the manual', () => {
+  const linked = ['docs/README.md', ...linksOf('docs/README.md').map(({ to }) => to)];
   const manual = PAGES.filter((page) => dirname(page) === 'docs');
   expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
+});
+
+const SOURCES = ['CONTRIBUTING.md', ...pathsUnder('src', 'test', 'bench', 'scenarios')];
+
+test('links beside the source lead to existing files and headings', () => {
+  const pages = SOURCES.filter((path) => path.endsWith('.md'));
+  expect(pages.flatMap(linksOf).filter(isBroken)).toEqual([]);
+});
+
+/** Code that cites the docs folder of the project that it models. */
+const CITES_OTHERS = /^src\/(ha\/orchestrator|storage\/neon)\/.*\.ts$/;
+const MENTION = /(?<![\w/])(docs\/(?:reference\/)?[\w-]+\.md)(?:#([\w-]+))?/g;
+
+test('pages that messages, comments and scenarios name exist', () => {
+  const mentions = SOURCES.filter((path) => /\.(ts|md|yaml)$/.test(path))
+    .filter((path) => !CITES_OTHERS.test(path))
+    .flatMap((page) =>
+      [...read(page).matchAll(MENTION)].map(([, to, anchor]) => ({ page, to, anchor })),
+    );
+  expect(mentions.length).toBeGreaterThan(0);
+  expect(mentions.filter(isBroken)).toEqual([]);
 });

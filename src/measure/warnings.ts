@@ -1,6 +1,6 @@
 /** Warnings as data. A program reads the code and the data; the text may be reworded. */
 
-/** The kinds of warning that loading a scenario gives. docs/warnings.md describes all codes. */
+/** The kinds of warning that loading a scenario gives. See docs/reference/warnings.md. */
 export type ScenarioWarningCode =
   | 'ignored-key'
   | 'unused-definition'

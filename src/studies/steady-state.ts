@@ -1,4 +1,4 @@
-/** The state in which every study starts its runs (docs/steady-state.md). */
+/** The state in which every study starts its runs (src/run/START.md). */
 
 import { entriesAt, mapAt, remove, type Values } from '../components/wiring/values.ts';
 import type { Run } from '../scenario/variants.ts';

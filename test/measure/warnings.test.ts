@@ -59,7 +59,7 @@ describe('codes', () => {
     const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name).sort();
     const declared = read('src/measure/warnings.ts').match(/^ {2}\| '.*|code: '[^;}]*(?=[;}])/gm);
     const codes = new Set(names(declared.join(), /'([a-z-]+)'/g));
-    expect(names(read('docs/warnings.md'), /^\| `([a-z-]+)`/gm)).toEqual([...codes]);
+    expect(names(read('docs/reference/warnings.md'), /^\| `([a-z-]+)`/gm)).toEqual([...codes]);
   });
 });
 

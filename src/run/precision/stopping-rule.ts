@@ -1,4 +1,4 @@
-/** Ends a steady-state run once its confidence intervals are narrow enough (docs/precision.md). */
+/** Ends a steady-state run once its confidence intervals are narrow enough (README.md). */
 import { MILLISECOND, type Nanoseconds, SECOND, toSeconds } from '../../kernel/index.ts';
 import { observeErrors } from '../../measure/metrics/clients/errors.ts';
 import { quantileOf, Slices } from '../../measure/series/slices.ts';
