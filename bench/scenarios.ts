@@ -142,7 +142,9 @@ const resumes = words[0] === '--from' && words.length === 2;
 const asked = resumes ? words.slice(1) : words;
 const unknown = asked.filter((name) => !bundled.has(name));
 if (unknown.length > 0) {
-  process.stderr.write(`no such scenario: ${unknown.join(', ')}; \`pgherd list\` names them all\n`);
+  process.stderr.write(
+    `no such scenario: ${unknown.join(', ')}; \`pgherd list --all\` names them\n`,
+  );
   process.exit(EXIT.badInput);
 }
 const selected = resumes ? all.slice(all.indexOf(asked[0]!)) : asked.length > 0 ? asked : all;

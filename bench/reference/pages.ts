@@ -100,7 +100,7 @@ function scenariosPage(): Page {
   const note =
     'Run one with `pgherd run NAME`, or copy it with `pgherd new my.yaml --from NAME`. ' +
     `Start with ${FIRST_SCENARIOS.map(code).join(', ')}. ` +
-    '`pgherd list` also shows the run times.';
+    '`pgherd list --all` also shows the run times.';
   return {
     file: 'bundled-scenarios.md',
     title: 'Bundled scenarios',

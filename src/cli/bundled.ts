@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { parse } from 'yaml';
-import { type Entry, type Listing, sentence } from '../report/reference/listing.ts';
+import { type Entry, type Group, type Listing, sentence } from '../report/reference/listing.ts';
 import { bundledScenarios } from './files.ts';
 import { aliasesOf } from './scenario-aliases.ts';
 
@@ -12,6 +12,22 @@ export const FIRST_SCENARIOS: readonly string[] = [
   'recovery-conflict',
   'split-brain',
   'fan-out',
+];
+
+/** The advice that costs most if it is wrong, by claim id. `pgherd claims` shows it first. */
+export const NOTABLE_CLAIMS: readonly string[] = [
+  'D145-frozen',
+  'D140',
+  'D13',
+  'D129-busy-server',
+  'D131-upgrade',
+  'D201',
+  'D251-long-lag',
+  'D167',
+  'D183-safe',
+  'D175',
+  'D63-default',
+  'D120',
 ];
 
 /** In the scenarios' folder: seconds on one core by name, as `npm run scenarios` measured them. */
@@ -25,12 +41,21 @@ const TOPICS: Readonly<Record<string, string>> = {
   pooling: 'Connection pooling',
   caching: 'Caching',
   partitions: 'Partitioning',
+  storage: 'Storage and managed services',
+  sharding: 'Sharding and multi-primary',
+  sizing: 'Sizing and scaling',
+  routing: 'Routing reads and writes',
   course: 'Small scenarios of the course (pgherd play)',
   labs: 'Lab exercises',
 };
 
+export interface ScenarioListing extends Listing {
+  /** `topic` is the name of the group's folder. */
+  readonly groups: readonly (Group & { readonly topic: string })[];
+}
+
 /** One group for each folder. Scenarios that are in no subfolder have an empty group title. */
-export function scenarioListing(folder: string): Listing {
+export function scenarioListing(folder: string): ScenarioListing {
   const topics = new Map<string, Entry[]>(Object.keys(TOPICS).map((topic) => [topic, []]));
   for (const [name, file] of bundledScenarios(folder)) {
     const text = readFileSync(file, 'utf8');
@@ -43,6 +68,7 @@ export function scenarioListing(folder: string): Listing {
   }
   const isFirst = ({ name }: Entry) => FIRST_SCENARIOS.includes(name);
   const groups = [...topics].map(([topic, entries]) => ({
+    topic,
     title: TOPICS[topic] ?? sentence(topic).slice(0, -1),
     entries: [...entries.filter(isFirst), ...entries.filter((entry) => !isFirst(entry))],
   }));

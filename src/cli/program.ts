@@ -192,7 +192,7 @@ function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void):
     .addOption(
       new Option(
         '--fast',
-        'estimate a long run from a scaled-down twin and short windows',
+        'estimate a long run from a scaled-down copy and short full-scale runs',
       ).conflicts(['history', 'precision']),
     )
     .option('--history <file>', 'write the read/write history for Jepsen (.edn or .json)');

@@ -7,30 +7,60 @@ const FIRST_ESTIMATE_SECONDS = 0.5;
 const MARK_GROWTH = 2;
 const CLEAR = '\r\x1b[2K';
 
-/** A terminal line that is redrawn in place. Prints nothing if the output is not a terminal. */
+/** The wait for the first line in a pipe. It doubles with each line, up to the longest. */
+const FIRST_WAIT_MILLISECONDS = 10_000;
+const LONGEST_WAIT_MILLISECONDS = 60_000;
+
+/** Decides when a pipe or a file gets its next line of progress. */
+class LogSchedule {
+  /** Shared by the stages of a command, each of which may be too short for a line. */
+  private static readonly byOutput = new WeakMap<Output, LogSchedule>();
+  private wait = FIRST_WAIT_MILLISECONDS;
+  private last = performance.now();
+
+  static of(output: Output): LogSchedule {
+    const schedule = LogSchedule.byOutput.get(output) ?? new LogSchedule();
+    LogSchedule.byOutput.set(output, schedule);
+    return schedule;
+  }
+
+  /** Returns whether a line is due at `now`, and if so starts the next wait. */
+  takeTurn(now: number): boolean {
+    if (now - this.last < this.wait) return false;
+    this.last = now;
+    this.wait = Math.min(2 * this.wait, LONGEST_WAIT_MILLISECONDS);
+    return true;
+  }
+}
+
+/** A terminal line that is redrawn in place. Other outputs get an occasional plain line. */
 export class StatusLine {
   private readonly output: Output;
   private readonly shown: boolean;
   private readonly erase: string;
+  private readonly log: LogSchedule | null;
   private last = 0;
   private isDrawn = false;
 
   constructor(output: Output, quiet: boolean) {
     this.output = output;
     this.shown = output.isTTY === true && !quiet;
+    this.log = output.isTTY || quiet ? null : LogSchedule.of(output);
     this.erase = output.control?.(CLEAR) ?? CLEAR;
   }
 
   /** Redraws the line, at most ten times per second. */
   show(line: () => string): void {
-    if (!this.shown) return;
+    if (!this.shown && this.log === null) return;
     const now = performance.now();
     if (this.last > 0 && now - this.last < PERIOD_MILLISECONDS) return;
     this.last = now;
-    this.draw(line());
+    const text = line();
+    if (this.log?.takeTurn(now)) this.output.write(`progress: ${text}\n`);
+    this.draw(text);
   }
 
-  /** Draws `text` at once, without delaying the next `show`. */
+  /** Draws `text` on a terminal at once, without delaying the next `show`. */
   draw(text: string): void {
     if (!this.shown) return;
     this.isDrawn = true;

@@ -4,7 +4,8 @@ import type { Command } from 'commander';
 import { toSeconds } from '../kernel/time.ts';
 import { writeWhole } from '../platform/output-files.ts';
 import type { Style } from '../report/terminal/style.ts';
-import { formatProblem, type Problem } from '../scenario/problem.ts';
+import { impliedBy } from '../scenario/document/changes.ts';
+import { formatProblem } from '../scenario/problem.ts';
 import type { SimulationRequest, Simulator } from '../studies/simulator.ts';
 import type { LoadedScenario, Source } from '../workers/model.ts';
 import { replayCommand } from './commands/replay.ts';
@@ -65,11 +66,6 @@ export function addSearchOptions(command: Command): Command {
     .option('--quiet', 'print no results or progress; only set the exit status');
 }
 
-/** Returns the `--set` options that have the effect of `--set` and `--slo` together. */
-export function overridesOf({ set = [], slo }: SearchOptions): string[] {
-  return slo ? [...set, `slo=${JSON.stringify(slo)}`] : set;
-}
-
 /**
  * Loads `file`, checks the options and output paths, and calls `body`. Bad input, an interrupt and
  * an internal error in any candidate are reported here and become the exit status.
@@ -80,13 +76,11 @@ export async function withSearch(
   io: Io,
   body: (search: Search) => Promise<ExitStatus>,
 ): Promise<ExitStatus> {
-  const set = overridesOf(options);
-  const plan = await prepare(file, { ...options, set }, io);
-  if (!plan.ok) {
-    const { messages, problems } = plan;
-    const isSloSuspect = problems !== undefined && options.slo !== undefined;
-    return refuse(isSloSuspect ? await blameSlo(file, options, problems, io) : messages, io);
-  }
+  const { set = [] } = options;
+  const slo = options.slo ? [`slo=${JSON.stringify(options.slo)}`] : [];
+  const overrides = [...set, ...slo.map((each) => impliedBy('--slo', each))];
+  const plan = await prepare(file, { ...options, set: overrides }, io);
+  if (!plan.ok) return refuse(plan.messages, io);
   const { source, scenario, tasks } = plan;
   const refusals = await Promise.all(tasks.map(({ run }) => scenario.runs[run]!.refusals()));
   if (refusals.flat().length > 0)
@@ -110,31 +104,10 @@ export async function withSearch(
     if (thrown.fault === null || thrown.candidate === null) return EXIT.interrupted;
     const { variant, seed, set: derived } = thrown.candidate;
     const replay = replayCommand(typeof file === 'string' ? file : file.file, variant, seed, {
-      set: [...set, ...derived],
+      set: [...set, ...slo, ...derived],
     });
     return explainFault(thrown.fault, replay, io);
   }
-}
-
-/**
- * Returns the messages for a scenario that does not load with `--slo`. Its checks are applied as a
- * `--set`, so the problems of that option are theirs if the scenario loads without them.
- */
-async function blameSlo(
-  file: string | Source,
-  options: SearchOptions,
-  problems: readonly Problem[],
-  io: Io,
-): Promise<string[]> {
-  const without = await prepare(
-    file,
-    { ...options, set: overridesOf({ ...options, slo: [] }) },
-    io,
-  );
-  if (!without.ok) return without.messages;
-  return problems.map((each) =>
-    formatProblem(each.file === '--set' ? { ...each, file: '--slo', column: 1 } : each),
-  );
 }
 
 /** Prints and writes the requested outputs. Returns `status`, or bad input if a write failed. */

@@ -1,7 +1,6 @@
 /** The claims of scenarios with their verdicts, as `pgherd claims` lists them. */
 import type { ComparisonResult, RunResult } from '../measure/result.ts';
 import type { Claim } from '../scenario/model.ts';
-import { type Style, wrap } from './terminal/style.ts';
 import { sides } from './verdicts.ts';
 
 /** The verdicts that a run can give. */
@@ -90,68 +89,7 @@ export function isCited({ source }: ListedClaim): boolean {
   return /https?:\/\/|\bmanual\b|\b(section|chapter) \d/i.test(source);
 }
 
-/** Renders one paragraph per claim, and then the counts. */
-export function renderClaims(claims: readonly ShownClaim[], style: Style): string {
-  const blocks = [...claims.map((claim) => claimBlock(claim, style)), summary(claims, style)];
-  return blocks.map((lines) => `${lines.join('\n')}\n`).join('\n');
-}
-
-const LABEL_WIDTH = 12;
-
-function claimBlock(claim: ListedClaim, style: Style): string[] {
-  const { id, verdict, says, source, scenario, variant, command, reason, fact, factSource } = claim;
-  const labelOf = (label: string) => style.faint(`  ${label}`.padEnd(LABEL_WIDTH));
-  const row = (label: string, text: string | undefined) =>
-    (text ? wrap(text.trim(), style.width - LABEL_WIDTH) : []).map(
-      (line, i) => (i === 0 ? labelOf(label) : ' '.repeat(LABEL_WIDTH)) + line,
-    );
-  return [
-    `${style.strong(id)}  ${painted(verdict, style)}`,
-    ...row('says', says),
-    ...row('source', source),
-    ...claim.expect.flatMap((each) => row(truthOf(each), `${each.text} (${sides(each)})`)),
-    ...row('no test', claim.byConstruction),
-    // A command stays on one line, so that it can be copied.
-    ...(command ? [labelOf('command') + command.trim()] : []),
-    ...row('reason', reason),
-    ...row('fact', fact && factSource ? `${fact.trim()} (${factSource.trim()})` : fact),
-    ...row(
-      'scenario',
-      variant && variant !== 'base' ? `${scenario}, variant ${variant}` : scenario,
-    ),
-  ];
-}
-
-function truthOf({ holds, reason }: ComparisonResult): string {
-  return reason === undefined ? String(holds) : 'unknown';
-}
-
-function painted(verdict: ClaimVerdict, style: Style): string {
-  if (verdict === 'holds' || verdict === 'demonstrated') return style.good(verdict);
-  return verdict === 'contradicted' ? style.bad(verdict) : style.doubtful(verdict);
-}
-
-function summary(claims: readonly ShownClaim[], style: Style): string[] {
-  const counts = Object.entries(countsOf(claims))
-    .filter(([, count]) => count > 0)
-    .map(([verdict, count]) => `${count} ${verdict === 'holds' && count > 1 ? 'hold' : verdict}`);
-  const total = `${claims.length} ${claims.length === 1 ? 'claim' : 'claims'}`;
-  const judged = claims.filter(({ variant }) => variant !== null);
-  const recorded = judged.filter((claim) => claim.recorded).length;
-  const note =
-    recorded === judged.length
-      ? 'The figures are recorded from an earlier run; --run simulates them now.'
-      : `The figures of ${recorded} are recorded from an earlier run, and those of ` +
-        `${judged.length - recorded} were simulated now; --run simulates all.`;
-  const cited = claims.filter(isCited).length;
-  const marked = claims.filter((each) => each.verdict === 'contradicted' && each.byConstruction);
-  const notes = [
-    recorded > 0 && note,
-    claims.length > 0 && `Sources that a reader can open: ${cited} of ${claims.length}.`,
-    marked.length > 0 && `Contradicted by construction, and so not tested: ${marked.length}.`,
-  ];
-  return [
-    ...notes.flatMap((text) => (text ? wrap(text, style.width).map(style.faint) : [])),
-    style.strong(counts.length > 0 ? `${total}: ${counts.join(', ')}` : total),
-  ];
+/** Returns the word that people read. JSON has the verdict itself. */
+export function verdictName(verdict: ClaimVerdict): string {
+  return verdict === 'holds' ? 'confirmed' : verdict;
 }

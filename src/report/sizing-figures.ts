@@ -159,7 +159,7 @@ function confirmationText(confirmation: Confirmation): string {
   const cycle =
     cycleShare < 1 ? `${formatPercent(cycleShare)} of a checkpoint cycle` : 'its steady state';
   return (
-    `confirmed in ${hasWholeScenario ? 'the whole scenario and in ' : ''}${cycle}` +
+    `passed in ${hasWholeScenario ? 'the whole scenario and in ' : ''}${cycle}` +
     `${vacuums > 0 ? `, with ${counted(vacuums, 'vacuum')}` : ''}; seeds ${seeds.join(', ')}`
   );
 }

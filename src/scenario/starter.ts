@@ -3,8 +3,9 @@ export function starterScenario(name: string): string {
   return `name: ${/^[A-Za-z0-9_-]+$/.test(name) ? name : JSON.stringify(name)}
 title: A failover under Patroni
 lesson: |
-  The primary loses power, and Patroni promotes a standby once the leader key expires.
-  With asynchronous replication, commits that had not reached that standby are lost.
+  The primary's zone loses its uplink, and a second later the primary loses power. Patroni
+  promotes a standby once the leader key expires. With asynchronous replication, the commits
+  of that second never reached a standby and are lost. A synchronous standby prevents that.
 seed: 1
 duration: 120s
 warmup: 10s
@@ -13,7 +14,7 @@ network:
   zones: {a: us-east-1, b: us-east-1, c: us-east-1}
 
 hardware:
-  db: {instance: r6g.large}
+  db: {instance: r6g.large}       # an EC2 instance; see \`pgherd instances\`
 
 postgresql:                       # as in postgresql.conf, for every server
   max_connections: 100
@@ -31,9 +32,10 @@ workload:
   transactions:
     write: {builtin: simple-update}
   clients:
-    app: {zone: b, count: 16, rate: 200/s, run: write, connect: haproxy.primary}
+    app: {zone: a, count: 16, rate: 200/s, run: write, connect: haproxy.primary}
 
 faults:
+  - {at: 39s, partition: [[a], [b, c]], for: 2s}
   - {at: 40s, power_off: pg1}
 
 observe:                          # if these do not occur, the run is inconclusive
@@ -41,8 +43,10 @@ observe:                          # if these do not occur, the run is inconclusi
 slo:                              # the base and every variant must meet these
   - outage.write < 60s
 
+base: {name: asynchronous, title: Commits do not wait for a standby}
 variants:
   synchronous:
+    title: Commits wait for one standby
     set: {patroni.synchronous_mode: on}
     expect: [commits.lost == 0]   # checked in this variant only
 `;

@@ -1,5 +1,5 @@
 /** The output of a hunt: a scenario that reproduces the violation, and an explanation. */
-import { Document, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from 'yaml';
+import { Document, visit, type YAMLMap, type YAMLSeq } from 'yaml';
 import { formatInstant } from '../kernel/format.ts';
 import type { RunEvent } from '../measure/result.ts';
 import { writeDuration } from '../scenario/units.ts';
@@ -9,22 +9,31 @@ import { CONSISTENCY, type Found } from './trial.ts';
 const MOST_SENTENCES = 10;
 
 /** Explains a violation in one paragraph, adding for a shrunk trial that every fault is needed. */
-export function explain({ trial, violation, events }: Found, isShrunk = true): string {
-  const { at, who, why, invariant } = violation;
-  const isLaw = invariant === CONSISTENCY;
-  const what = isLaw
-    ? `Internal error: a consistency check of the simulator failed: ${why}.`
-    : `${invariant} violated at ${seconds(at)}: ${who}: ${why}.`;
-  const before = events.filter(({ t }) => t <= at || isLaw);
-  const sentences = shortened(before).map(({ t, text }) => `at ${seconds(t)} ${text}`);
+export function explain(found: Found, isShrunk = true): string {
+  const sentences = eventsBefore(found).map(({ t, text }) => `at ${seconds(t)} ${text}`);
   const story = sentences.length === 0 ? '' : ` Events: ${sentences.join('; ')}.`;
-  return `${what}${story}${isShrunk ? ` ${neededText(trial.faults.length)}` : ''}`;
+  const needed = isShrunk ? ` ${neededText(found.trial.faults.length)}` : '';
+  return `${violationText(found)}${story}${needed}`;
 }
 
-function neededText(faults: number): string {
+export function violationText({ violation: { at, who, why, invariant } }: Found): string {
+  return invariant === CONSISTENCY
+    ? `Internal error: a consistency check of the simulator failed: ${why}.`
+    : `${invariant} violated at ${seconds(at)}: ${who}: ${why}.`;
+}
+
+/** Returns the faults and the last events that led to the violation. */
+export function eventsBefore({ violation, events }: Found): readonly RunEvent[] {
+  return shortened(
+    events.filter(({ t }) => t <= violation.at || violation.invariant === CONSISTENCY),
+  );
+}
+
+/** Says that a shrunk trial needs each of its faults. */
+export function neededText(faults: number): string {
   if (faults === 0) return 'The violation occurs without any fault.';
-  if (faults === 1) return 'Without this fault the invariant holds.';
-  return `All ${faults} faults are needed: removing any one of them makes the invariant hold.`;
+  if (faults === 1) return 'Without this fault the invariant passes.';
+  return `All ${faults} faults are needed: without any one of them the invariant passes.`;
 }
 
 function shortened(events: readonly RunEvent[]): readonly RunEvent[] {
@@ -51,7 +60,7 @@ export function replayText(
   const { trial, violation } = found;
   const kept = Object.entries(values).filter(([key]) => !LEFT_OUT.includes(key));
   const { invariant } = violation;
-  const document = new Document({
+  return yamlText({
     name,
     title:
       'A fault schedule that violates ' +
@@ -64,9 +73,14 @@ export function replayText(
     faults: trial.faults,
     ...(invariant === CONSISTENCY ? {} : { invariants: invariantsOf(values, invariant) }),
   });
+}
+
+/** Writes part of a scenario as YAML, with each short fault, server and so on in one line. */
+export function yamlText(values: Readonly<Record<string, unknown>>): string {
+  const document = new Document(values);
   visit(document, {
     Collection(_, node, path) {
-      if ((isMap(node) || isSeq(node)) && path.length > 1 && fitsOnLine(node)) node.flow = true;
+      if (path.length > 1 && node !== document.get('faults') && fitsOnLine(node)) node.flow = true;
     },
   });
   return document.toString({ lineWidth: 100, flowCollectionPadding: false });

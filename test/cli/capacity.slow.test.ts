@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { CapacityReport } from '../../src/studies/capacity/result.ts';
-import { PGHERD } from '../helpers/program.ts';
+import { PGHERD, withoutProgress } from '../helpers/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-capacity-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,7 +27,9 @@ test('variants give the same JSON for any --jobs, and exit 1 if one fails today'
   const text = `${NAPS}variants: {heavy: {set: {workload.clients.app.rate: 40/s}}}\n`;
   const [one, two] = ['1', '2'].map((jobs) => capacity(text, '--json', '-', '--jobs', jobs));
   expect(one!.status).toBe(1);
-  expect(one!.stderr).toMatch(/^warning: .*rate: cannot be reached .*\(in heavy\)\n$/);
+  expect(withoutProgress(one!.stderr)).toMatch(
+    /^warning: .*rate: cannot be reached .*\(in heavy\)\n$/,
+  );
   expect(two!.stdout).toBe(one!.stdout);
   const { variants } = JSON.parse(one!.stdout) as CapacityReport;
   expect(variants.map(({ today }) => today.passes)).toEqual([true, false]);

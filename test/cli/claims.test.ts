@@ -75,8 +75,8 @@ describe("a user's scenarios", () => {
     expect(out).toContain('the precondition errors > 0 is false');
     expect(out).toContain('It was June (a diary)');
     expect(out).not.toContain('recorded');
-    expect(out.split('\n').at(-2)).toBe(
-      '5 claims: 1 holds, 1 contradicted, 1 not observed, 1 demonstrated, 1 not simulated',
+    expect(out.split('\n')[0]).toBe(
+      '5 claims: 1 confirmed, 1 contradicted, 1 not observed, 1 demonstrated, 1 not simulated',
     );
   });
 
@@ -96,7 +96,7 @@ describe("a user's scenarios", () => {
     [[file, 'D1'], 'no claim matches "D1"'],
     [['missing.yaml'], 'missing.yaml: no such file'],
     [[folderWith({})], 'found no claims'],
-    [['--verdict', 'true'], 'Expected one of holds, by-construction, contradicted'],
+    [['--verdict', 'true'], 'Expected one of confirmed, by-construction, contradicted'],
     [['--jobs', '0'], 'at least 1'],
   ])('bad input exits 2: %#', async (words, message) => {
     const { status, out, err } = await pgherd(['claims', ...words]);
@@ -149,15 +149,16 @@ describe('a claim that is marked by_construction', () => {
 
   it('is selected by its own verdict only', async () => {
     expect((await listed([folder, '--verdict', 'by-construction'])).ids).toEqual(['echo']);
-    expect((await listed([folder, '--verdict', 'holds'])).ids).toEqual(['test']);
+    for (const word of ['holds', 'confirmed'])
+      expect((await listed([folder, '--verdict', word])).ids).toEqual(['test']);
   });
 
   it('is listed with its reason and counted apart', async () => {
     const { out } = await pgherd(['claims', folder]);
     expect(out).toMatch(/^ {2}no test +think is 20 ms$/m);
-    expect(out.split('\n').slice(-3, -1)).toEqual([
+    expect([out.split('\n').at(-2), out.split('\n')[0]]).toEqual([
       'Contradicted by construction, and so not tested: 1.',
-      '4 claims: 1 holds, 1 by construction, 1 contradicted, 1 not observed',
+      '4 claims: 1 confirmed, 1 by construction, 1 contradicted, 1 not observed',
     ]);
   });
 

@@ -12,7 +12,7 @@ import { renderJunit } from '../../src/report/exports/junit.ts';
 import { renderOpenMetrics } from '../../src/report/exports/open-metrics.ts';
 import { renderTrace } from '../../src/report/exports/timeline.ts';
 import type { Report } from '../../src/report/report.ts';
-import { PGHERD } from '../helpers/program.ts';
+import { PGHERD, withoutProgress } from '../helpers/program.ts';
 
 const SCENARIO = `
 name: exported
@@ -53,7 +53,7 @@ beforeAll(() => {
   writeFileSync(join(folder, 'it.yaml'), SCENARIO);
   const files = '--csv a.csv --csv-series b.csv --junit a.xml --prometheus a.om --trace a.trace';
   const { status, stderr } = pgherd(`run it.yaml --jobs 1 --quiet --json a.json ${files}`);
-  expect([status, stderr]).toEqual([1, '']);
+  expect([status, withoutProgress(stderr)]).toEqual([1, '']);
   runs = JSON.parse(read('a.json')).runs;
 }, 120_000);
 afterAll(() => rmSync(folder, { recursive: true }));

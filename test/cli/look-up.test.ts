@@ -30,7 +30,7 @@ describe('metrics, faults, instances and settings', () => {
     ['instances', [...instanceNames, ...diskKinds]],
     ['settings', Object.keys(MODELLED)],
   ])('%s lists everything that is defined', async (command, names) => {
-    expect(namesIn((await pgherd([command])).out)).toEqual(expect.arrayContaining(names));
+    expect(namesIn((await pgherd([command, '--all'])).out)).toEqual(expect.arrayContaining(names));
   });
 
   test('a search shows the matches with their units, and nothing else', async () => {
@@ -54,7 +54,7 @@ describe('metrics, faults, instances and settings', () => {
   });
 
   test('settings that are not modelled appear only in a search', async () => {
-    expect((await pgherd(['settings'])).out).not.toContain('jit_above_cost');
+    expect((await pgherd(['settings', '--all'])).out).not.toContain('jit_above_cost');
     const { out } = await pgherd(['settings', 'jit_above_cost']);
     expect(out).toMatch(/jit_above_cost.*\n +Accepted, but not modelled/);
   });
@@ -62,7 +62,7 @@ describe('metrics, faults, instances and settings', () => {
   test.each([
     ['metrics', 'latancy', 'no metric matches "latancy"; did you mean latency?'],
     ['faults', 'partiton', 'no fault matches "partiton"; did you mean partition?'],
-    ['settings', '(*\x1b', 'no setting matches "(*?"; `pgherd settings` lists them all'],
+    ['settings', '(*\x1b', 'no setting matches "(*?"; `pgherd settings --all` lists them all'],
   ])('%s %s matches nothing', async (command, term, message) => {
     const err = `pgherd: ${message}\n`;
     expect(await pgherd([command, term])).toEqual({ status: 2, out: '', err });
@@ -71,7 +71,7 @@ describe('metrics, faults, instances and settings', () => {
   test.each(['metrics', 'faults', 'instances', 'settings', 'list'])(
     '%s fits a terminal of 80 columns',
     async (command) => {
-      const { out } = await pgherd([command], {
+      const { out } = await pgherd([command, '--all'], {
         ...terminal(80),
         scenarios: join(ROOT, 'scenarios'),
       });
@@ -96,7 +96,7 @@ describe('list', () => {
 
   test('groups by topic, marks where to start and shows the known run times', async () => {
     write('run-times.json', '{"split-brain": 4.2, "stale": 170}');
-    expect((await pgherd(['list'], { scenarios })).out.split('\n')).toEqual([
+    expect((await pgherd(['list', '--all'], { scenarios })).out.split('\n')).toEqual([
       '# Failover and high availability',
       'split-brain *    5 s  Two primaries',
       'drill                 A drill',

@@ -312,7 +312,7 @@ describe('the small commands', () => {
   });
 
   it('list shows the bundled scenarios with their titles', async () => {
-    expect((await pgherd(['list'])).out).toBe(
+    expect((await pgherd(['list', '--all'])).out).toBe(
       'alpha  Three variants that all hold\n\n# Deep\nbeta   One that fails\n',
     );
   });

@@ -1,5 +1,5 @@
 /** Reads the public names of a built copy of pgherd: everything that programs may rely on. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -17,6 +17,10 @@ export async function surfaceOf(root: string): Promise<Surface> {
   const { METRICS } = await load('dist/measure/catalog.js');
   const { runProgram } = await load('dist/cli/program.js');
   const files = readdirSync(join(root, 'scenarios'), { recursive: true, encoding: 'utf8' });
+  const aliases = 'dist/cli/scenario-aliases.js';
+  const formerNames = existsSync(join(root, aliases))
+    ? (await load(aliases)).SCENARIO_ALIASES.keys()
+    : [];
   const schema = scenarioJsonSchema();
   return {
     entryPoints: sorted([...Object.keys(manifest.exports), ...Object.keys(manifest.bin)]),
@@ -24,9 +28,10 @@ export async function surfaceOf(root: string): Promise<Surface> {
     commands: sorted(await commandsOf(runProgram)),
     views: sorted(await viewsOf(runProgram)),
     scenarioKeys: sorted(keysOf(schema, schema, '')),
-    bundledScenarios: sorted(
-      files.filter((file) => file.endsWith('.yaml')).map((file) => basename(file, '.yaml')),
-    ),
+    bundledScenarios: sorted([
+      ...files.filter((file) => file.endsWith('.yaml')).map((file) => basename(file, '.yaml')),
+      ...formerNames,
+    ]),
     metrics: sorted(METRICS.flatMap(({ name, kind }) => expanded(`${name} (${kind})`))),
     invariants: sorted(Object.keys(invariants)),
   };

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
 import { simulate } from '../../src/run/simulate.ts';
-import { PGHERD } from '../helpers/program.ts';
+import { PGHERD, withoutProgress } from '../helpers/program.ts';
 import { DISTURBED_AT, disturb } from './disturb.ts';
 import { divergence, fingerprints } from './nodes.ts';
 import { digestOf, LIGHT, ROOT, reordered, respelt, runsOf, textOf } from './support.ts';
@@ -32,7 +32,7 @@ describe('repeating a run', () => {
       return spawnSync(process.execPath, args, { cwd: ROOT, encoding: 'utf8', maxBuffer: 1e9 });
     };
     const [one, two] = [json(1), json(2)];
-    expect(one.stderr).toBe('');
+    expect(withoutProgress(one.stderr)).toBe('');
     expect(JSON.parse(one.stdout).runs).toHaveLength(2);
     expect(two.stdout).toBe(one.stdout);
     expect(two.status).toBe(one.status);

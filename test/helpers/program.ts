@@ -5,3 +5,6 @@ export const DIST = new URL('../../dist/', import.meta.url);
 
 /** The entry of the command line: what `npx pgherd` starts. */
 export const PGHERD = fileURLToPath(new URL('bin/main.js', DIST));
+
+/** Removes the progress lines that a command writes to a pipe if the host is slow. */
+export const withoutProgress = (stderr: string) => stderr.replace(/^progress: .*\n/gm, '');

@@ -101,7 +101,7 @@ describe('Patroni and etcd', () => {
     ['etcd: {members: [a, b]}', 'is not a zone'],
     ['etcd: {election-timeout: 400}', 'at least 5 times heartbeat-interval'],
     ['etcd: {election-timeout: 60s}', 'outside its valid range'],
-    ['etcd: {}\nconsul: {}', 'can use only one DCS'],
+    ['etcd: {}\nconsul: {}', 'can use only one configuration store'],
     ['patroni: {ttl: 30.5}', 'takes a whole number of s'],
     ['haproxy: {fall: 2.5, inter: 1.5s}', 'haproxy.fall: takes a whole number'],
     ['fencing: watchdg', 'did you mean watchdog?'],

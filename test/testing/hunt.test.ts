@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { runProgram } from '../../src/cli/program.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
@@ -114,8 +115,11 @@ describe('pgherd hunt', () => {
     const { scenario, result } = replayed(readFileSync(path, 'utf8'));
     expect(scenario.faults).toMatchObject([{ kind: 'promote' }]);
     expect(result.invariants).toMatchObject([{ name: 'noSplitBrain', verdict: 'broken' }]);
-    expect(out).toContain(result.invariants[0]!.why);
-    expect(out).toContain('Without this fault the invariant holds.');
+    expect(out.replace(/\s+/g, ' ')).toContain(result.invariants[0]!.why);
+    expect(out).toContain('Without this fault the invariant passes.');
+    const printed = out.split('\n\n')[1];
+    expect(printed).toMatch(/^faults:\n {2}- /);
+    expect(parse(printed).faults).toEqual(parse(readFileSync(path, 'utf8')).faults);
     expect(out).toContain(`pgherd run ${path}`);
   });
 
@@ -126,7 +130,7 @@ describe('pgherd hunt', () => {
     const set = [reads, promises, faults].flatMap((each) => ['--set', each]);
     const { status, out } = await hunt('--runs', '2', ...set);
     expect(status).toBe(3);
-    expect(out).toContain('2 schedules passed. Invariants checked: noSplitBrain.');
+    expect(out).toMatch(/^Inconclusive.*2 schedules passed.*Invariants checked: noSplitBrain\./s);
     expect(out).toContain('Never exercised, even without faults: noAcknowledgedLoss');
   });
 });

@@ -6,16 +6,17 @@ import {
   isCited,
   listedClaims,
   MEASURED_VERDICTS,
-  renderClaims,
   type ShownClaim,
   sortedClaims,
   variantOf,
 } from '../../report/claims.ts';
+import { renderClaims } from '../../report/claims-text.ts';
 import type { Claim } from '../../scenario/model.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { FinishedRun, LoadedScenario, Source } from '../../workers/model.ts';
 import { judgeOutcomes, withReferencedTasks } from '../../workers/referenced-tasks.ts';
 import type { InternalError, TaskOutcome } from '../../workers/tasks.ts';
+import { NOTABLE_CLAIMS } from '../bundled.ts';
 import type { ClaimsOptions } from '../commands/claims.ts';
 import { replayCommand } from '../commands/replay.ts';
 import { explainFault, refuse } from '../commands/run.ts';
@@ -57,7 +58,7 @@ export async function listClaims(
 function noClaims(terms: readonly string[]): string {
   return terms.length === 0
     ? 'found no claims; add a `claims` section to a scenario'
-    : `no claim matches "${terms.join(' ')}"; try fewer words, or none to list all`;
+    : `no claim matches "${terms.join(' ')}"; try fewer words, or none for a summary`;
 }
 
 function isWanted(verdict: string, options: ClaimsOptions): boolean {
@@ -71,7 +72,7 @@ function mayBeWanted({ variant, command }: Stated, options: ClaimsOptions): bool
   return possible.some((verdict) => isWanted(verdict, options));
 }
 
-function print(claims: readonly ShownClaim[], { json }: ClaimsOptions, io: Io): void {
+function print(claims: readonly ShownClaim[], { json, all = false }: ClaimsOptions, io: Io): void {
   const cited = claims.filter(isCited).length;
   const document = {
     version: io.version,
@@ -81,7 +82,10 @@ function print(claims: readonly ShownClaim[], { json }: ClaimsOptions, io: Io): 
     claims,
   };
   const style = styleFor(io.stdout, io.env);
-  io.stdout.write(json ? `${JSON.stringify(document, null, 2)}\n` : renderClaims(claims, style));
+  const view = { isFull: all, notable: NOTABLE_CLAIMS };
+  io.stdout.write(
+    json ? `${JSON.stringify(document, null, 2)}\n` : renderClaims(claims, style, view),
+  );
 }
 
 type Matches = (claim: Stated) => boolean;

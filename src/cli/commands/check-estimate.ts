@@ -38,7 +38,7 @@ export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
     lines.push('--precision 2% ends a steady run once its metrics are that precise');
   const suitsFast = ({ scenario }: Run) =>
     scenario.faults.length === 0 && toSeconds(scenario.duration) >= FAST_FROM_SECONDS;
-  if (runs.some(suitsFast)) lines.push('--fast estimates a long run from a scaled-down twin');
+  if (runs.some(suitsFast)) lines.push('--fast estimates a long run from a scaled-down copy');
   if (lines.length === 1) lines.push('to shorten it, lower `duration` or the load');
   return lines;
 }

@@ -1,20 +1,21 @@
 /** The options of `pgherd claims`. The code in `claims/` is loaded only when it runs. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { CLAIM_VERDICTS } from '../../report/claims.ts';
+import { CLAIM_VERDICTS, verdictName } from '../../report/claims.ts';
 import type { ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { wholeNumber } from '../option-values.ts';
 
 export interface ClaimsOptions {
-  /** The verdicts to list, as they are printed; absent for all. */
+  /** The verdicts to list, as JSON spells them; absent for all. */
   verdict?: string[];
+  all?: boolean;
   run?: boolean;
   jobs?: number;
   json?: boolean;
   quiet?: boolean;
 }
 
-const VERDICT_NAMES = CLAIM_VERDICTS.map((each) => each.replace(' ', '-')).join(', ');
+const VERDICT_NAMES = CLAIM_VERDICTS.map((each) => verdictName(each).replace(' ', '-')).join(', ');
 
 const EXAMPLES = `
 An argument is a scenario file, a folder of them, a claim's id, a scenario's name, or a word to
@@ -22,9 +23,9 @@ search for. Without a file or folder, the bundled scenarios are searched. Their 
 recorded, so the answer is immediate. Your own scenarios are always simulated.
 
 Examples:
-  $ pgherd claims --verdict contradicted            common advice that the simulation refutes
+  $ pgherd claims --verdict contradicted --all      all advice that a simulation contradicts
   $ pgherd claims pgbouncer prepared                claims that contain both words
-  $ pgherd claims X3 D250 --run                     simulate these claims now
+  $ pgherd claims election --run                    simulate the claims of this scenario now
   $ pgherd claims my.yaml --json | jq .counts
 
 The exit status is 0 whatever the verdicts are.`;
@@ -34,10 +35,11 @@ export function addClaims(program: Command, io: Io, finish: (status: ExitStatus)
     .command('claims')
     .summary('list the claims of scenarios with their verdicts')
     .description(
-      'Lists the statements that scenarios test, each with its verdict, figures, source and ' +
-        'scenario. Most bundled ones are common advice, with no source to open.',
+      'Summarizes the statements that scenarios test, and their verdicts. Up to five are shown ' +
+        'with their figures. Most bundled ones are common advice, with no source to open.',
     )
     .argument('[filter-or-path...]', 'ids, words, scenario names, files or folders')
+    .option('--all', 'print every claim with its figures and source, instead of a summary')
     .option('--verdict <verdict>', `only this verdict (repeatable): ${VERDICT_NAMES}`, verdicts)
     .option('--run', 'simulate the bundled scenarios instead of using recorded verdicts')
     .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
@@ -53,7 +55,9 @@ export function addClaims(program: Command, io: Io, finish: (status: ExitStatus)
 }
 
 function verdicts(text: string, before: string[] | undefined): string[] {
-  const verdict = CLAIM_VERDICTS.find((each) => each === text.replace('-', ' '));
+  const verdict = CLAIM_VERDICTS.find((each) =>
+    [each, verdictName(each)].includes(text.replace('-', ' ')),
+  );
   if (verdict === undefined) throw new InvalidArgumentError(`Expected one of ${VERDICT_NAMES}.`);
   return [...(before ?? []), verdict];
 }

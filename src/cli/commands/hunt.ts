@@ -1,15 +1,16 @@
 import { availableParallelism } from 'node:os';
 import { formatSeconds } from '../../kernel/format.ts';
 import { collisionOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
+import { counterexampleText } from '../../report/terminal/counterexample.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { Level } from '../../testing/exhaust.ts';
-import { explain } from '../../testing/replay.ts';
 import { CONSISTENCY, type Found } from '../../testing/trial.ts';
 import type { Hunt, LoadedScenario } from '../../workers/model.ts';
 import { inputsOf } from '../../workers/source-files.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
+import { styleFor } from '../terminal.ts';
 import { type SearchTarget, type Stopped, TrialRunner } from '../trial-runner.ts';
 import { CounterexampleFile } from './counterexample.ts';
 import { commandLine, pathArgument } from './replay.ts';
@@ -80,7 +81,8 @@ export async function huntCommand(file: string, options: HuntOptions, io: Io): P
     io.stdout.write(text);
   } else if (!options.quiet) {
     const replay = commandLine(['pgherd', 'run', pathArgument(saved.path!)]);
-    io.stdout.write(`${explain(smallest)}\n\nto reproduce: ${replay}\n`);
+    const report = counterexampleText(smallest, 'answer' in shrunk, styleFor(io.stdout, io.env));
+    io.stdout.write(`${report}\nto reproduce: ${replay}\n`);
   }
   return smallest.violation.invariant === CONSISTENCY ? EXIT.programFault : EXIT.failed;
 }
@@ -135,17 +137,21 @@ function nothingFound(
   const names = hunt.subject.promised.map(({ name }) => name);
   const promises = names.filter((name) => !idle.includes(name)).join(', ') || 'nothing';
   const nothing =
-    idle.length > 0 ? `Never exercised, even without faults: ${idle.join(', ')}.\n` : '';
+    idle.length > 0
+      ? `Inconclusive. Never exercised, even without faults: ${idle.join(', ')}.\n`
+      : '';
   const tried = next - from;
-  const which = exhaustive && from === 0 ? 'all' : `schedules ${from} to ${next - 1}:`;
+  const which = exhaustive && from === 0 ? '' : ` (numbers ${from} to ${next - 1})`;
   const rare = Math.floor(tried / 3);
   const bound = `\nWith 95 % confidence, fewer than 1 in ${rare} schedules violates an invariant.`;
   const { unfit } = hunt;
   const others = unfit.length > 0 ? ` Not applicable to this scenario: ${unfit.join(', ')}.` : '';
   const says = exhaustive || rare < 2 ? '' : bound;
-  return `${which} ${tried} schedules passed. Invariants checked: ${promises}.
-Faults injected: ${hunt.kinds.join(', ')} (at most ${hunt.atMost} at a time).${others}${says}
-${nothing}`;
+  return `${nothing}All ${tried} schedules passed${which}.${says}
+
+Invariants checked: ${promises}.
+Faults injected: ${hunt.kinds.join(', ')} (at most ${hunt.atMost} at a time).${others}
+`;
 }
 
 /** Reports an early stop. `next` is the first schedule not yet tried. */

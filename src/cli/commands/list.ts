@@ -1,7 +1,9 @@
-import { formatRoughSeconds } from '../../kernel/format.ts';
-import { search } from '../../report/reference/listing.ts';
-import { shorten, wrap } from '../../report/terminal/style.ts';
-import { FIRST_SCENARIOS, runTimes, scenarioListing } from '../bundled.ts';
+import { counted, formatRoughSeconds } from '../../kernel/format.ts';
+import { type Group, search } from '../../report/reference/listing.ts';
+import { type NamedRow, namedLines } from '../../report/reference/summary.ts';
+import { blocksText } from '../../report/terminal/blocks.ts';
+import { type Style, shorten, wrap } from '../../report/terminal/style.ts';
+import { FIRST_SCENARIOS, runTimes, type ScenarioListing, scenarioListing } from '../bundled.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { styleFor } from '../terminal.ts';
@@ -10,15 +12,47 @@ import { noMatch } from './no-match.ts';
 /** Longer names push their own line to the right instead of widening every line. */
 const NAME_WIDTH = 24;
 
-/**
- * `pgherd list`: the bundled scenarios by topic. A scenario's line starts with its name, and
- * headings and notes start with `#`.
- */
-export function listCommand(term: string, io: Io): ExitStatus {
+/** `pgherd list`: a summary of the bundled scenarios, or those of a topic or a search. */
+export function listCommand(term: string, isFull: boolean, io: Io): ExitStatus {
   const all = scenarioListing(io.scenarios);
-  const { groups } = search(all, term);
-  if (groups.length === 0 && term !== '') return noMatch(all, term, 'list', io);
   const style = styleFor(io.stdout, io.env);
+  const ofTopic = all.groups.filter(({ topic }) => term !== '' && topic === term.toLowerCase());
+  const groups = ofTopic.length > 0 ? ofTopic : search(all, term).groups;
+  if (groups.length === 0 && term !== '') return noMatch(all, term, 'list', io);
+  const isSummary = term === '' && !isFull;
+  io.stdout.write(isSummary ? summaryText(all, style) : scenariosText(groups, term, style, io));
+  return EXIT.held;
+}
+
+function summaryText({ noun, groups }: ScenarioListing, style: Style): string {
+  const all = groups.flatMap(({ entries }) => entries);
+  const first = FIRST_SCENARIOS.flatMap((name) => all.filter((each) => each.name === name)).map(
+    ({ name, description }): NamedRow => [name, description],
+  );
+  const topics = groups.map(
+    ({ topic, title, entries }): NamedRow => [
+      topic,
+      `${String(entries.length).padStart(3)}  ${title}`,
+    ],
+  );
+  const answer =
+    `${counted(all.length, noun)} in ${counted(groups.length, 'topic')}. Run one with ` +
+    '`pgherd run NAME`, then see why with `pgherd explain NAME`.';
+  const more: NamedRow[] = [
+    ['pgherd list failover', 'the scenarios of a topic, with their run times'],
+    ['pgherd list vacuum', 'those whose name, title or lesson has a word'],
+    ['pgherd list --all', 'every scenario'],
+  ];
+  return blocksText([
+    wrap(answer, style.width).map(style.strong),
+    [style.strong('Start here'), ...namedLines(first, style, true)],
+    [style.strong('Topics'), ...namedLines(topics, style)],
+    [style.strong('More'), ...namedLines(more, style, true)],
+  ]);
+}
+
+/** A scenario's line starts with its name, and headings and notes start with `#`. */
+function scenariosText(groups: readonly Group[], term: string, style: Style, io: Io): string {
   const times = runTimes(io.scenarios);
   const names = groups.flatMap((group) => group.entries.map((entry) => entry.name));
   const width = Math.min(NAME_WIDTH, Math.max(0, ...names.map((name) => name.length)));
@@ -44,7 +78,5 @@ export function listCommand(term: string, io: Io): ExitStatus {
     ...(hasMarks ? ['# * Start here: pgherd run NAME, then pgherd explain NAME.'] : []),
     ...(hasTimes ? ['# Times are for all variants on one core; more cores share the work.'] : []),
   ];
-  if (notes.length > 0) blocks.push(notes.map(style.faint));
-  io.stdout.write(blocks.map((lines) => `${lines.join('\n')}\n`).join('\n'));
-  return EXIT.held;
+  return blocksText([...blocks, notes.map(style.faint)]);
 }

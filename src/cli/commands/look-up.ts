@@ -1,6 +1,8 @@
 /** The commands that list and search. Their data is imported on use, to keep start-up fast. */
 import type { Command } from 'commander';
 import type { Listing } from '../../report/reference/listing.ts';
+import { blocksText, SCREEN_LINES } from '../../report/terminal/blocks.ts';
+import { plainStyle } from '../../report/terminal/style.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { styleFor } from '../terminal.ts';
@@ -20,9 +22,9 @@ const LOOK_UPS: readonly LookUp[] = [
     name: 'list',
     summary: 'list or search the bundled scenarios',
     description:
-      'Lists the bundled scenarios by topic, with their titles and run times, and marks where ' +
-      'to start. A search also looks at their lessons.',
-    examples: ['vacuum', 'patroni etcd'],
+      'Shows the topics of the bundled scenarios and where to start. A topic lists its scenarios ' +
+      'with their run times. Other words are searched for in names, titles and lessons.',
+    examples: ['failover', 'vacuum', 'patroni etcd'],
   },
   {
     name: 'designs',
@@ -72,19 +74,33 @@ export function addLookUps(program: Command, io: Io, finish: (status: ExitStatus
       .summary(summary)
       .description(description)
       .argument('[term...]', 'show only the entries that match all of these words')
+      .option('--all', 'print every entry, instead of a summary')
       .addHelpText('after', `\nExamples:\n${lines.join('\n')}`)
-      .action(async (words: string[]) => finish(await show(lookUp, words.join(' ').trim(), io)));
+      .action(async (words: string[], { all = false }: { all?: boolean }) =>
+        finish(await show(lookUp, words.join(' ').trim(), all, io)),
+      );
   }
 }
 
-async function show({ name, listing }: LookUp, term: string, io: Io): Promise<ExitStatus> {
-  if (listing === undefined) return (await import('./list.ts')).listCommand(term, io);
+async function show(
+  { name, listing }: LookUp,
+  term: string,
+  isFull: boolean,
+  io: Io,
+): Promise<ExitStatus> {
+  if (listing === undefined) return (await import('./list.ts')).listCommand(term, isFull, io);
   const { search } = await import('../../report/reference/listing.ts');
   const { listingLines } = await import('../../report/reference/terminal.ts');
+  const { listingSummary } = await import('../../report/reference/summary.ts');
   const all = await listing();
   const found = search(all, term);
   if (found.groups.length === 0)
     return (await import('./no-match.ts')).noMatch(all, term, name, io);
-  io.stdout.write(`${listingLines(found, styleFor(io.stdout, io.env)).join('\n')}\n`);
+  const style = styleFor(io.stdout, io.env);
+  const lines = listingLines(found, style);
+  // Counted at the default width, so that a narrow terminal gets the same entries.
+  const isLong = listingLines(found, plainStyle()).length > SCREEN_LINES;
+  const isSummary = term === '' && !isFull && isLong;
+  io.stdout.write(isSummary ? listingSummary(found, name, style) : blocksText([lines]));
   return EXIT.held;
 }

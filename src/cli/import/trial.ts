@@ -20,7 +20,7 @@ export interface Trial {
   readonly isCut: boolean;
 }
 
-/** `rate` is in transactions per second. Progress goes to `output` if that is a terminal. */
+/** `rate` is in transactions per second. Progress goes to `output`. */
 export async function runTrial(
   model: Model,
   source: Source,

@@ -60,7 +60,7 @@ export const FAILURE_RATES = {
   partition: passing('a network link fails', around(0.1), around(10 * MINUTE, 2)),
   blip: passing('a network link fails for a few seconds', around(4), [BLIP, BLIP, BLIP]),
   quorum: repaired(
-    'a fault or a mistake stops most DCS members at once',
+    'a fault or a mistake stops most members of the configuration store (DCS) at once',
     around(0.02),
     15 * MINUTE,
   ),

@@ -71,7 +71,10 @@ function sectionOf(kind: StoreName) {
     }),
     ...unused(others),
   });
-  return optional(settings, `use ${title} as Patroni's DCS, with these members and settings`);
+  return optional(
+    settings,
+    `use ${title} as Patroni's distributed configuration store (DCS), with these settings`,
+  );
 }
 
 /** One section for each kind of DCS. */
@@ -97,7 +100,7 @@ export function resolveStore(
   if (given.length > 1)
     findings.problem(
       [given[1]!],
-      `Patroni can use only one DCS, and this scenario already has ${given[0]}`,
+      `Patroni can use only one configuration store, and this scenario has ${given[0]}`,
     );
   const name = given[0] ?? (ttl === null ? null : STORE_NAMES[0]!);
   if (name === null) return null;

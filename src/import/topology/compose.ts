@@ -31,7 +31,10 @@ function readCompose(file: SourceFile, draft: Draft): void {
     .flatMap(servicesOf)
     .filter(({ replicas }) => replicas > 0);
   if (services.every(({ role }) => role === 'other' || role === 'pgbouncer'))
-    throw new ImportError(source, 'has no service that runs PostgreSQL, Patroni, a DCS or HAProxy');
+    throw new ImportError(
+      source,
+      'has no service that runs PostgreSQL, Patroni, its configuration store or HAProxy',
+    );
   if (draft.keys(['servers']).length > 0) {
     draft.notes.warning(source, 'is left out: another file already lists the servers');
     return;

@@ -274,7 +274,7 @@ export const PHASES: readonly {
   },
   {
     name: 'expiry',
-    doc: 'Time from the end of the lease until the DCS deletes the leader key.',
+    doc: 'Time from the end of the lease until the configuration store deletes the leader key.',
     of: (f) => f.keyGoneAt - f.detectedAt,
   },
   {

@@ -150,7 +150,7 @@ export function requirementText({ text, verdict, brokenBy, reason }: Requirement
   const named = brokenBy.slice(0, 2 * MOST_NAMED);
   const more = brokenBy.length > named.length ? [`${brokenBy.length - named.length} more`] : [];
   const why = brokenBy.length > 0 ? `broken by ${listed([...named, ...more])}` : reason;
-  return `${text}: ${verdict}${why === null ? '' : `; ${why}`}`;
+  return `${text}: ${verdict === 'held' ? 'passed' : verdict}${why === null ? '' : `; ${why}`}`;
 }
 
 export function rateRows({ rates }: Drill): string[][] {

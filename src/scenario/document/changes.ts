@@ -8,6 +8,12 @@ export type ChangedDocument =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 const OPTION = '--set';
+const IMPLYING_FLAG = /^(--[a-z-]+) (.*)$/s;
+
+/** Marks `path=value` as the effect of a flag such as `--slo`, where its problems are located. */
+export function impliedBy(flag: string, option: string): string {
+  return `${flag} ${option}`;
+}
 
 /** Applies `--set path=value` options in order. Values are YAML; null removes a key. */
 export function applyOptions(
@@ -24,7 +30,8 @@ export function applyOptions(
 }
 
 /** Applies one override. Problems are located as `--set:1:column`. */
-export function applySet(document: ScenarioDocument, option: string): ChangedDocument {
+export function applySet(document: ScenarioDocument, given: string): ChangedDocument {
+  const [, flag, option = given] = IMPLYING_FLAG.exec(given) ?? [];
   const equals = option.indexOf('=');
   if (equals < 1) return refused(option, 1, 'must have the form path=value');
   const target = option.slice(0, equals).trim();
@@ -33,7 +40,7 @@ export function applySet(document: ScenarioDocument, option: string): ChangedDoc
     const [first] = value.errors;
     return refused(option, equals + 2 + first!.offset, first!.why);
   }
-  const origin = { kind: 'option' as const, name: OPTION, column: equals + 2 };
+  const origin = { kind: 'option' as const, name: flag ?? OPTION, column: flag ? 1 : equals + 2 };
   const result = setValue(document, target, value.source.value, origin);
   return result.ok ? result : refused(option, 1, result.why, result.nearest);
 }

@@ -32,13 +32,13 @@ const claim = section('a claim', {
   ),
   expect: optional(
     z.union([comparison.transform((one) => [one]), comparisons]),
-    'the comparisons that must all be true for the claim to hold',
+    'the comparisons that must all be true to confirm the claim',
   ),
   variant: optional(text, 'the variant whose run tests the claim; default base'),
   by_construction: optional(
     z.string().trim().min(1, 'needs the reason, in a few words'),
     'why an input or a single rule of the model fixes the result; the claim is then not ' +
-      'counted as holding',
+      'counted as confirmed',
   ),
   command: optional(
     text,

@@ -132,8 +132,8 @@ function earlyFreezing({ twin, small: { metrics } }: Parts): Warning[] {
     tables.length > 0,
     INEXACT,
     `the transaction ID age of ${[...new Set(tables)].join(', ')} may be too low, because vacuum ` +
-      'skips fewer pages of a table that is still tiny in the twin; give its real size in ' +
-      '`statistics`, or run without --fast',
+      'skips fewer pages of a table that is still tiny in the scaled-down copy; give its real ' +
+      'size in `statistics`, or run without --fast',
   );
 }
 
@@ -142,8 +142,8 @@ function longJobs({ windows }: Parts): Warning[] {
     warnIf(
       job && !result.metrics[`clients.${job.name}.latency.count`],
       INEXACT,
-      `the job ${job?.name} did not finish within its window, so only its first ${seconds} s ` +
-        'count towards latency and utilization',
+      `the job ${job?.name} did not finish within its full-scale run, so only its first ` +
+        `${seconds} s count towards latency and utilization`,
     ),
   );
 }
@@ -161,8 +161,8 @@ function unestimated(scenario: Scenario, { windows }: Parts): Warning[] {
   const notes: readonly (readonly [boolean, string])[] = [
     [
       isSkewed,
-      'Zipfian keys are more concentrated at full scale than in the twin, so full-page images, ' +
-        'checkpoint writes and bloat may be overestimated',
+      'Zipfian keys are more concentrated at full scale than in the scaled-down copy, so ' +
+        'full-page images, checkpoint writes and bloat may be overestimated',
     ],
     [
       has('servers.<server>.multixacts.created'),

@@ -44,20 +44,20 @@ export function checkScenario(scenario: Scenario): void {
     );
   }
   const unscaled = unscaledComponent(scenario);
-  if (unscaled) throw new NotScalable(['servers'], `the twin does not scale ${unscaled}`);
+  if (unscaled) throw new NotScalable(['servers'], `a scaled-down copy cannot have ${unscaled}`);
   if (scenario.workload.plans?.replans !== undefined) {
     throw new NotScalable(['workload'], 'its plans change with an index or an ANALYZE');
   }
   const tables = scenario.workload.plans?.catalog.tables ?? [];
   if (tables.some(({ bound }) => /^FOR VALUES FROM \('?-?\d+'?\)/.test(bound ?? ''))) {
-    throw new NotScalable(['workload'], 'the twin does not scale numeric partition bounds');
+    throw new NotScalable(['workload'], 'a scaled-down copy cannot have numeric partition bounds');
   }
   for (const group of scenario.workload.clients.values()) {
     if (!isUnpaced(scenario, group)) continue;
     throw new NotScalable(
       pathOfGroup(group),
-      'a closed loop without think time runs as fast as its bottleneck allows, and the twin has ' +
-        'no bottleneck',
+      'a closed loop without think time runs as fast as its bottleneck allows, and a ' +
+        'scaled-down copy has no bottleneck',
       'give the group a `rate` or a `think` time, or run without --fast',
     );
   }
@@ -111,7 +111,7 @@ export function checkWindow(
     ['workload'],
     `a resource is saturated: ${when}, ${full.resource} is at ` +
       `${formatPercent(full.utilization)}, and ` +
-      'the twin would miss the backlog',
+      'a scaled-down copy would miss the backlog',
     `lower the load, add capacity, or ${RUN_IN_FULL}`,
   );
 }

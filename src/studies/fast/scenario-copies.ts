@@ -37,5 +37,5 @@ export function simulatePart(run: Run, changed: Scenario, options: SimulateOptio
   };
   const outcome = simulateAlone({ ...run, ...unchecked, scenario }, options);
   if (!('refused' in outcome)) return outcome;
-  throw new NotScalable([], `its twin cannot run (${problemText(outcome.refused[0]!)})`);
+  throw new NotScalable([], `its small copy cannot run (${problemText(outcome.refused[0]!)})`);
 }

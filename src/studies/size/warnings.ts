@@ -77,7 +77,7 @@ export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warn
       const { text: check } = results[0]!;
       const held = results.filter(({ holds }) => holds).length;
       const text =
-        `the margin of ${winner.label} on ${check} is within the noise: it holds with ${held} ` +
+        `the margin of ${winner.label} on ${check} is within the noise: it passes with ${held} ` +
         `of ${results.length} seeds, and another seed may miss it`;
       return { code: 'within-noise', check, text };
     }),

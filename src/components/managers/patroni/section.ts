@@ -97,7 +97,8 @@ const schema = section('Patroni', {
 export const sections = {
   patroni: optional(
     schema,
-    'run the servers under Patroni, with these settings; the DCS is etcd unless another ' +
+    'run the servers under Patroni, with these settings; the distributed configuration store ' +
+      '(DCS) is etcd unless another ' +
       'has a section',
   ),
 };

@@ -6,7 +6,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'store.elections',
     kind: 'number',
     unit: 'count',
-    doc: 'DCS leader elections, not counting the initial leader.',
+    doc: 'Elections in the distributed configuration store (DCS), not counting its initial leader.',
   },
   {
     name: 'leader_key.age',

@@ -1,0 +1,88 @@
+/** The listing commands on the bundled scenarios, and the scenario of `pgherd new`. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { NOTABLE_CLAIMS } from '../../src/cli/bundled.ts';
+import { inputsFor } from '../../src/cli/claims/inputs.ts';
+import { readRecord } from '../../src/cli/claims/record.ts';
+import { findScenario } from '../../src/cli/files.ts';
+import { runProgram } from '../../src/cli/program.ts';
+import { SCENARIO_ALIASES } from '../../src/cli/scenario-aliases.ts';
+import { renderClaims } from '../../src/report/claims-text.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
+import { model } from '../../src/workers/simulator-model.ts';
+import { BUNDLED } from '../helpers/in-process.ts';
+import { Recorder, stubIo } from './stub.ts';
+
+async function printed(...words) {
+  const stdout = Object.assign(new Recorder(true), { columns: 80 });
+  const io = stubIo({ stdout, env: { NO_COLOR: '1' }, scenarios: BUNDLED });
+  expect(await runProgram(words, io)).toBe(0);
+  return stdout.text;
+}
+
+function expectOneScreen(text, columns = 80) {
+  const lines = text.trimEnd().split('\n');
+  expect(lines.length).toBeLessThanOrEqual(45);
+  expect(lines.filter(({ length }) => length > columns)).toEqual([]);
+}
+
+test.each(['list', 'designs', 'metrics', 'faults', 'instances', 'settings'])(
+  '%s fits one screen',
+  async (command) => expectOneScreen(await printed(command)),
+);
+
+test('a topic is counted in the summary, and lists exactly the files of its folder', async () => {
+  const files = readdirSync(join(BUNDLED, 'replication')).filter((file) => file.endsWith('.yaml'));
+  expect(await printed('list')).toMatch(new RegExp(`replication +${files.length} `));
+  const names = (await printed('list', 'replication')).match(/^[\w-]+/gm);
+  expect(names.map((name) => `${name}.yaml`).sort()).toEqual(files.sort());
+});
+
+test.each([...SCENARIO_ALIASES])('%s still finds %s', async (alias, name) => {
+  for (const word of [alias, `${alias}.yaml`])
+    expect(findScenario(word, BUNDLED).source.text).toContain(`name: ${name}\n`);
+  expect(await printed('list', alias)).toContain(name);
+});
+
+test('claims takes the former names of scenarios', () => {
+  const { terms } = inputsFor([...SCENARIO_ALIASES.keys()], BUNDLED);
+  expect(terms).toEqual([...SCENARIO_ALIASES.values()]);
+});
+
+const claims = [...readRecord(BUNDLED).values()].flatMap((each) =>
+  each.claims.map((claim) => ({ ...claim, recorded: true })),
+);
+const claimsText = (columns, isFull) =>
+  renderClaims(claims, plainStyle(columns), { isFull, notable: NOTABLE_CLAIMS });
+
+test.each([60, 80, 100])('the claims are summarized in words at %i columns', (columns) => {
+  const text = claimsText(columns, false);
+  expectOneScreen(text, columns);
+  const wrong = claims.filter(({ verdict }) => verdict === 'contradicted');
+  const flat = text.replace(/\s+/g, ' ');
+  expect(flat).toContain(`contradict ${wrong.length}.`);
+  const quoted = [...flat.matchAll(/"(.+?)"/g)].map(([, says]) => says);
+  expect(quoted.length).toBeGreaterThan(5);
+  expect(wrong.map(({ says }) => says)).toEqual(expect.arrayContaining(quoted));
+  expect(text).not.toMatch(/\b[CDX]\d/);
+});
+
+test('--all has every claim, and the notable ones exist', () => {
+  const ids = [...claimsText(100, true).matchAll(/^ {2}id +(.*)/gm)].map(([, id]) => id);
+  expect(ids).toEqual(claims.map(({ id }) => id));
+  expect(ids).toEqual(expect.arrayContaining([...NOTABLE_CLAIMS]));
+});
+
+test('the starter loses one second of commits on EC2, and none with a synchronous standby', async () => {
+  const { scenario } = await model.load({ file: 'my.yaml', text: model.starter('my') }, []);
+  const [base, synchronous] = await Promise.all(
+    scenario.runs.map((run) => run.simulate(run.seed, () => {})),
+  );
+  // 200 arrivals are expected in that second, with a standard deviation of 14.
+  expect(Math.abs(base.metrics['commits.lost'] - 200)).toBeLessThan(45);
+  expect(synchronous.metrics['commits.lost']).toBe(0);
+  const checks = [base, synchronous].flatMap(({ observe, slo }) => [...observe, ...slo]);
+  expect(checks.map(({ holds }) => holds)).toEqual([true, true, true, true]);
+  expect(base.bill.map(({ priceKey }) => priceKey)).toContain('instance.r6g.large');
+});
