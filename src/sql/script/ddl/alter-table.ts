@@ -111,7 +111,7 @@ function addExclusiveAction(alteration: Alteration, action: AlterTableCmd): void
     default:
       throw new Refusal(
         command.at('inherit', 'of', 'access', 'oids', 'options', 'attach', 'detach'),
-        'is not supported in ALTER TABLE; docs/migrations.md lists the actions that are',
+        'is not supported in ALTER TABLE; docs/reference/migrations.md lists the actions that are',
       );
   }
 }
