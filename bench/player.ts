@@ -7,7 +7,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Page } from 'playwright-core';
-import { LESSONS } from '../src/player/course.ts';
 import { DATA_ID, type PlayerData, WORKER_ID, type WorkerReply } from '../src/player/protocol.ts';
 import { startBrowser } from '../test/helpers/browser.ts';
 import { PGHERD } from '../test/helpers/program.ts';
@@ -72,7 +71,8 @@ async function speedOf([index, dataId, workerId]: readonly [number, string, stri
           worker.terminate();
           resolve((1000 * reply.result.cost.simulatedSeconds) / (performance.now() - started));
         });
-        worker.postMessage({ scenario, run: { variant, seed: null, changes: [], faults: [] } });
+        const run = { variant, seed: null, changes: [], faults: [], moments: lesson.moments };
+        worker.postMessage({ scenario, run });
       }),
   );
   return Math.min(...(await Promise.all(speeds)));
@@ -83,10 +83,11 @@ try {
   const page = await browser.newPage();
   await page.addInitScript(LOG_FIRST_FRAME);
   await measureStart(page, ['split-brain']);
-  await measureStart(page, [], `#${LESSONS[0]!.id}`);
+  await measureStart(page, [], '#durability');
   await serving([], async (url) => {
     await page.goto(url);
-    for (const [index, { id }] of LESSONS.entries()) {
+    const data: PlayerData = JSON.parse((await page.locator(`#${DATA_ID}`).textContent())!);
+    for (const [index, { id }] of data.lessons.entries()) {
       const speed = await page.evaluate(speedOf, [index, DATA_ID, WORKER_ID] as const);
       console.log(`${id.padEnd(20)} ${speed.toFixed(1)} times real time`);
       if (speed < 1) process.exitCode = 1;

@@ -48,9 +48,15 @@ async function writeScripts(): Promise<void> {
 async function writeCourse(): Promise<void> {
   const { courseFiles, packSource }: typeof import('../../src/cli/play/page.ts') =
     await built('cli/play/page.js');
-  const course = courseFiles(resolve(root, 'scenarios')).map((file) =>
+  const packed = courseFiles(resolve(root, 'scenarios')).map((file) =>
     packSource({ file, text: readFileSync(file, 'utf8') }),
   );
+  const [problem] = packed.flatMap(({ problems }) => problems);
+  if (problem) throw new Error(`${problem.file}:${problem.line}: ${problem.what}: ${problem.why}`);
+  const course = {
+    scenarios: packed.map(({ scenario }) => scenario),
+    lessons: packed.flatMap(({ lessons }) => lessons),
+  };
   writeFileSync(new URL('course.json', ASSETS), JSON.stringify(course));
 }
 

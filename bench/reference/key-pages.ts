@@ -46,7 +46,7 @@ const TOPICS = [
     file: 'checks.md',
     title: 'Checks and variants',
     summary: 'Claims, alerts, hunts and variants',
-    sections: 'claims alerts hunt variants',
+    sections: 'claims alerts hunt variants questions',
   },
 ];
 

@@ -36,12 +36,57 @@ observe:
 expect:
   - commits.lost > 0
 
+base: {name: no-wait, title: synchronous_commit = off}
 variants:
   local:
-    title: Wait for the primary's disk
+    title: synchronous_commit = local
     set: {postgresql.synchronous_commit: local}
     expect: [commits.lost == 0, latency.write.p50 < 12ms]
   standby:
-    title: Wait for the standby's disk too
+    title: synchronous_commit = on, which waits for the standby
     set: {postgresql.synchronous_commit: "on"}
     expect: [commits.lost == 0, latency.write.p50 > 12ms]
+
+questions:
+  durability:
+    title: Durability levels
+    sides: [no-wait, local]
+    setup: >-
+      An application writes 80 times a second. After 10 s the primary loses power, then boots and
+      recovers from its WAL. One side runs with synchronous_commit = off, the other with local.
+    ask: After the restart, are all commits that the clients saw succeed still there?
+    choices:
+      - text: "Yes on both sides: crash recovery replays the WAL"
+        right_if: [base.commits.lost == 0, variants.local.commits.lost == 0]
+      - text: With off the last few are gone; with local all are there
+        right_if: [base.commits.lost > 0, variants.local.commits.lost == 0]
+      - text: Both sides lose some, because neither waits for the standby
+        right_if: [base.commits.lost > 0, variants.local.commits.lost > 0]
+    watch: >-
+      Before 10 s, watch the end of the primary's WAL bar. Its pale part is not yet on disk, and a
+      power failure erases it.
+    moments:
+      - side: no-wait
+        at: 10.1s
+        when: commits.at_risk > 0
+        caption: >-
+          The clients were told that their last commits succeeded, but that WAL is still only in
+          pg1's memory.
+      - event: fault.began
+        caption: pg1 loses power on both sides. Any WAL that had not reached its disk is gone.
+      - side: no-wait
+        event: fault.ended
+        when: [throughput.tps > 0, commits.lost > 0]
+        caption: >-
+          pg1 has recovered from the WAL on its disk. The last acknowledged commits were not in it.
+    figures:
+      - {label: acknowledged commits lost, metric: commits.lost}
+      - {label: median write latency, metric: latency.write.p50}
+    explanation: >-
+      Recovery can replay only the WAL that reached the disk. With off, the client is told before
+      the WAL writer flushes its commit. With local, it waits for that flush, which is enough as
+      long as the same server comes back. Commits count as at risk until the standby has them too.
+    experiment:
+      side: local
+      set: {postgresql.synchronous_commit: on}
+      prompt: Wait for the standby too, which is 12 ms away. What does each write cost now?

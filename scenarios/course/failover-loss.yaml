@@ -41,8 +41,60 @@ observe:
 expect:
   - commits.lost > 0.5 * 40/s * 2s
 
+base: {name: async, title: Asynchronous replication}
 variants:
   sync:
-    title: Patroni keeps a synchronous standby
+    title: Synchronous replication
     set: {patroni.synchronous_mode: true}
     expect: [commits.lost == 0, latency.write.p50 > 12ms]
+
+questions:
+  async-failover:
+    title: Data loss in a failover
+    sides: [async, sync]
+    setup: >-
+      At 18 s the primary's zone, which also holds the application, loses its uplink. At 20 s the
+      primary loses power, and Patroni promotes the standby. Every commit was flushed to the
+      primary's disk before it was acknowledged.
+    ask: With asynchronous replication, what becomes of the commits of those two seconds?
+    choices:
+      - text: They are safe, because they were flushed
+        right_if: [base.commits.lost == 0, base.errors == 0]
+      - text: They fail, so the application knows to retry them
+        right_if: [base.commits.lost == 0, base.errors > 0]
+      - text: They are acknowledged, and then lost
+        right_if: base.commits.lost > 0
+    watch: From 18 s, watch the primary's WAL position move away from the standby's.
+    moments:
+      - side: sync
+        event: fault.began
+        when: commits.waiting == 8
+        caption: >-
+          The uplink is down, so pg2 cannot confirm anything. Every client waits in COMMIT, and none
+          is told that it succeeded.
+      - side: async
+        event: fault.began
+        when: commits.at_risk > 50
+        caption: >-
+          pg1 is cut off too, but keeps acknowledging commits. They exist only on its own disk.
+      - event: fault.began
+        count: 2
+        caption: pg1 loses power. Patroni cannot promote pg2 until pg1's leader key has expired.
+      - side: async
+        event: server.promoted
+        when: commits.lost > 0
+        caption: >-
+          pg2 is promoted with the WAL that it had received. The commits that only pg1 had are lost.
+    figures:
+      - {label: acknowledged commits lost, metric: commits.lost}
+      - {label: median write latency, metric: latency.write.p50}
+      - {label: write downtime (RTO), metric: outage.write}
+    explanation: >-
+      The new primary has only the WAL that it received. An asynchronous primary keeps acknowledging
+      commits while it is cut off. A synchronous one makes them wait, so no commit is acknowledged
+      before the standby has it. Every write pays a round trip for that. After the failover no
+      standby is left, so new commits are at risk on both sides.
+    experiment:
+      side: async
+      set: {faults.1.at: 18.2s}
+      prompt: Let the power fail only 0.2 s after the uplink. How many commits are lost now?

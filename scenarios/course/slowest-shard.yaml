@@ -41,8 +41,53 @@ observe:
 expect:
   - latency.p50 < 5ms
 
+base: {name: one-shard, title: Each query visits one shard}
 variants:
   every-shard:
     title: Each query visits all four shards
     set: {workload.clients.app.run: search}
     expect: [latency.p50 > 100ms]
+
+questions:
+  fan-out:
+    title: Fan-out
+    sides: [one-shard, every-shard]
+    setup: >-
+      A table is spread over four shards. On one side each query visits one shard; on the other each
+      visits all four. From 5 s, the network to one shard is slow.
+    ask: What happens to the median latency?
+    choices:
+      - text: It stays low on both sides, because three of four shards are fine
+        right_if: [base.latency.p50 <= 20ms, variants.every-shard.latency.p50 <= 20ms]
+      - text: It jumps only where queries visit all shards
+        right_if: [base.latency.p50 <= 20ms, variants.every-shard.latency.p50 > 20ms]
+      - text: It jumps on both sides
+        right_if: [base.latency.p50 > 20ms, variants.every-shard.latency.p50 > 20ms]
+    watch: From 5 s, compare the two sides in the chart of the median latency (p50).
+    moments:
+      - event: fault.began
+        caption: >-
+          The network to shard-2 becomes slow on both sides. The other three shards are as fast as
+          before.
+      - side: one-shard
+        at: 8s
+        event: fault.began
+        caption: >-
+          Only the queries whose key is on shard-2 wait. They raise the p99, but the median query
+          never goes there.
+      - side: every-shard
+        at: 10s
+        event: fault.began
+        caption: Every query needs an answer from shard-2, so the median is as slow as that shard.
+    chart: latency.p50
+    figures:
+      - {label: median latency, metric: latency.p50}
+      - {label: p99 latency, metric: latency.p99}
+    explanation: >-
+      A query that fans out is finished only when its slowest shard has answered. One slow shard
+      therefore delays a quarter of the single-shard queries, but every query that fans out. The
+      spikes in the chart are moments when most queries happened to need that shard.
+    experiment:
+      side: every-shard
+      set: {servers.shard.replicas: 8}
+      prompt: Use eight shards, so that only one in eight is slow. Does that help?

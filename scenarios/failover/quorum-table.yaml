@@ -36,6 +36,7 @@ expect:                             # 2 of 3; the third votes and holds no data
   - failover.count == 1
   - outage.write < 45s
 
+base: {name: three, title: "3 members, 2 left"}
 variants:
   one:
     title: 1 member, in the zone that fails
@@ -80,3 +81,47 @@ claims:
     variant: four
     expect: [failover.count == 0]
     by_construction: the variant puts two of the four members in the zone that fails
+
+questions:
+  quorums:
+    title: Quorums
+    sides: [three, four]
+    setup: >-
+      One cluster has three etcd members, one in each zone. The other has a fourth member, in zone
+      a. At 30 s zone a fails, and the primary with it.
+    ask: Which cluster fails over to the standby?
+    choices:
+      - text: Only the one with three members
+        right_if: [base.failover.count > 0, variants.four.failover.count == 0]
+      - text: Only the one with four members
+        right_if: [base.failover.count == 0, variants.four.failover.count > 0]
+      - text: Both, because each has two members left
+        right_if: [base.failover.count > 0, variants.four.failover.count > 0]
+    watch: From 30 s, watch pg1's lease run out, and whether pg2 is promoted then.
+    moments:
+      - event: fault.began
+        caption: >-
+          Zone a is down, and pg1 with it. Each cluster has two etcd members left: two of three on
+          one side, two of four on the other.
+      - side: three
+        event: server.promoted
+        caption: >-
+          Two of three is a majority. etcd lets pg1's key expire, and pg2 takes the key and is
+          promoted.
+      - side: four
+        at: 65s
+        when: throughput.tps == 0
+        caption: >-
+          Two of four is not a majority, so the quorum is lost. pg2 is healthy but cannot take the
+          leader key, and writes stay down.
+    figures:
+      - {label: failovers, metric: failover.count}
+      - {label: write downtime (RTO), metric: outage.write}
+    explanation: >-
+      etcd needs more than half of all its members. Two of three is a majority, but two of four is
+      not, so no server can take the leader key and the outage lasts to the end of the run. A fourth
+      member raises the quorum without tolerating another failure.
+    experiment:
+      side: four
+      set: {etcd.members: [a, a, b, b, c]}
+      prompt: Add a fifth member, in zone b. Does the cluster fail over now?

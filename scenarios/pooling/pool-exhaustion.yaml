@@ -4,7 +4,7 @@ lesson: |
   1,000 clients each send a 20 ms query every 2 s. That keeps 10 of the 25 server connections busy,
   and clients hardly ever wait. By the same arithmetic, 40 connections serve 5,000 clients and 100
   serve 10,000. What counts is the active share: when the 5,000 clients become five times as active,
-  the pool caps them at 2,000 queries per second and they wait 1.5 s, with the server's CPU at 2 %.
+  the pool caps their throughput and they wait over 1 s, while the server has CPU to spare.
 
   In `slow-queries`, 30 reports take the whole pool, and 5 s later its reserve too. Nearly all other
   clients queue behind them until `query_wait_timeout` (here 8 s, by default 120 s) disconnects
@@ -42,6 +42,7 @@ workload:
 observe: [servers.main.connections.max <= 25]
 expect: [errors == 0, pgbouncer.pool.wait.p99 < 5ms, throughput.tps > 0.9 * 1000 / 2s]
 
+base: {name: short-queries, title: Short queries only}
 variants:
   slow-queries:
     title: 30 slow reports share the pool
@@ -120,3 +121,52 @@ claims:
     source: common advice
     variant: separate-pools
     expect: [clients.app.latency.p99 < 30ms, clients.app.errors == 0]
+
+questions:
+  pooling:
+    title: Connection pooling
+    sides: [short-queries, slow-queries]
+    setup: >-
+      PgBouncer serves about 1,000 clients with 25 server connections and 5 in reserve. Their
+      queries take 20 ms. On one side, 30 of the clients start a 30 s report at 3 s, which uses
+      almost no CPU.
+    ask: What do the 30 reports do to the other 970 clients?
+    choices:
+      - text: "Almost nothing: the reports are 3% of the clients"
+        right_if:
+          - variants.slow-queries.pgbouncer.pool.waiting.max < 100
+          - variants.slow-queries.servers.main.cpu.utilization <= 0.9
+      - text: They slow down, because the server's CPU is saturated
+        right_if: variants.slow-queries.servers.main.cpu.utilization > 0.9
+      - text: Nearly all of them queue in PgBouncer while the server is idle
+        right_if:
+          - variants.slow-queries.pgbouncer.pool.waiting.max > 900
+          - variants.slow-queries.servers.main.cpu.utilization < 0.05
+    watch: From 3 s, watch PgBouncer's queue.
+    moments:
+      - side: slow-queries
+        at: 3s
+        when: [pgbouncer.pool.busy == 25, pgbouncer.pool.waiting > 300]
+        caption: >-
+          The reports hold all 25 server connections. Short queries find none free, and queue in
+          PgBouncer.
+      - side: slow-queries
+        when: [pgbouncer.pool.busy == 30, throughput.tps == 0]
+        caption: PgBouncer has opened its reserve, and the remaining reports have taken that too.
+      - side: slow-queries
+        event: txn.failed
+        caption: >-
+          The first clients reach query_wait_timeout and are disconnected. Their queries never
+          reached the server.
+    figures:
+      - {label: most clients waiting, metric: pgbouncer.pool.waiting.max}
+      - {label: throughput, metric: throughput.tps}
+      - {label: CPU utilization, metric: servers.main.cpu.utilization}
+    explanation: >-
+      A pool works because each transaction holds a connection only briefly. Thirty slow queries
+      hold all thirty connections, and every other client waits for one, however idle the server is.
+      The errors at the end are clients that reached query_wait_timeout.
+    experiment:
+      side: slow-queries
+      set: {pgbouncer.pool.pool_per: client-group}
+      prompt: Give the reports a pool of their own. Do the other clients still wait?

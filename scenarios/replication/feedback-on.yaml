@@ -54,9 +54,10 @@ expect:
   - transactions.report.errors == 0
   - servers.pg2.replication.replay_lag.max < 1s
 
+base: {name: feedback, title: hot_standby_feedback = on}
 variants:
   off:
-    title: Without feedback the rows are removed and the report is cancelled
+    title: hot_standby_feedback = off
     set: {servers.pg2.postgresql.hot_standby_feedback: off}
     observe: [servers.pg1.wal.records > 5000]
     expect:
@@ -133,3 +134,53 @@ claims:
       The feedback message carries the standby's xmin, a transaction ID: that of the oldest
       transaction that was open when the report began
     fact_source: PostgreSQL manual, Streaming Replication Protocol
+
+questions:
+  recovery-conflicts:
+    title: Recovery conflicts
+    sides: [off, feedback]
+    setup: >-
+      At 5 s an analyst starts a 25 s read-only report on the standby, while the primary keeps
+      updating rows. max_standby_streaming_delay is 5 s.
+    ask: Without hot_standby_feedback, what happens to the report?
+    choices:
+      - text: Replay waits for it for a while, and then cancels it
+        right_if:
+          - variants.off.servers.pg2.conflicts.snapshot > 0
+          - variants.off.servers.pg2.replication.replay_lag.max > 4s
+      - text: It finishes, because readers never conflict with writers
+        right_if:
+          - variants.off.servers.pg2.conflicts.snapshot == 0
+          - variants.off.latency.write.max < 1s
+      - text: It finishes, but the updates on the primary wait for it
+        right_if:
+          - variants.off.servers.pg2.conflicts.snapshot == 0
+          - variants.off.latency.write.max >= 1s
+    watch: From 5 s, watch the standby's replay position and the primary's xmin horizon.
+    moments:
+      - side: off
+        when: servers.pg2.replication.replay_lag > 2s
+        caption: >-
+          pg1 has removed row versions that the report on pg2 may need. Replay waits for the report,
+          and pg2 falls behind.
+      - side: off
+        event: standby.conflict
+        caption: >-
+          Replay has waited for max_standby_streaming_delay. pg2 cancels the report and catches up.
+      - side: feedback
+        when: servers.pg1.tables.events.dead_tuples > 3000
+        caption: >-
+          With feedback the report is still running. pg1 keeps every row version that it may need,
+          so dead rows pile up there.
+    figures:
+      - {label: reports cancelled, metric: servers.pg2.conflicts.snapshot}
+      - {label: max replay lag, metric: servers.pg2.replication.replay_lag.max}
+      - {label: most dead rows on the primary, metric: servers.pg1.tables.events.dead_tuples.max}
+    explanation: >-
+      The primary removes row versions that the report's snapshot still needs. Replaying that
+      removal must wait for the report or cancel it. With feedback the primary keeps those versions
+      instead, so the cost moves there as dead rows.
+    experiment:
+      side: off
+      set: {servers.pg2.postgresql.max_standby_streaming_delay: -1}
+      prompt: Let replay wait without a limit. The report finishes, but what happens to the lag?

@@ -37,9 +37,10 @@ expect:
   - servers.main.wal.fpi > 0.97 * 3 * 3632
   - servers.main.wal.fpi < 1.03 * 3 * 3632
 
+base: {name: frequent, title: checkpoint_timeout = 30s}
 variants:
   longer:
-    title: checkpoint_timeout of 90 s, one cycle instead of three
+    title: checkpoint_timeout = 90s
     set: {postgresql.checkpoint_timeout: 90s}
     expect: [servers.main.checkpoints.timed == 1, servers.main.wal.bytes < 60MB]
   by-volume:
@@ -47,6 +48,7 @@ variants:
     set: {postgresql.max_wal_size: 32MB, postgresql.min_wal_size: 32MB}
     expect: [servers.main.checkpoints.requested >= 3, servers.main.wal.bytes > 75MB]
   without-images:
+    title: full_page_writes = off
     set: {postgresql.full_page_writes: "off"}
     observe: [servers.main.wal.fpi == 0]
     expect:
@@ -65,3 +67,52 @@ claims:
     source: PostgreSQL 18 manual, section 28.5 WAL Configuration
     variant: longer
     expect: [servers.main.wal.bytes < base.servers.main.wal.bytes]
+
+questions:
+  checkpoints:
+    title: Checkpoints
+    sides: [frequent, longer]
+    setup: >-
+      Two servers run the same 300 small transactions a second. One starts a checkpoint every 30 s,
+      the other every 90 s.
+    ask: Which server writes more WAL?
+    choices:
+      - text: "Neither: the same transactions write the same WAL"
+        right_if:
+          - base.servers.main.wal.bytes >= 0.9 * variants.longer.servers.main.wal.bytes
+          - base.servers.main.wal.bytes <= 1.1 * variants.longer.servers.main.wal.bytes
+      - text: The one with a checkpoint every 30 s
+        right_if: base.servers.main.wal.bytes > 1.1 * variants.longer.servers.main.wal.bytes
+      - text: The one with a checkpoint every 90 s
+        right_if: base.servers.main.wal.bytes < 0.9 * variants.longer.servers.main.wal.bytes
+    watch: In the chart, watch the rate of WAL just after each checkpoint begins.
+    moments:
+      - side: frequent
+        event: server.checkpoint
+        caption: >-
+          A checkpoint begins. From now on, the first change to each page writes the whole page to
+          the WAL.
+      - side: frequent
+        event: server.checkpoint
+        count: 2
+        caption: >-
+          The WAL rate had fallen, because most pages had their full-page image. The next checkpoint
+          starts them all over.
+      - side: longer
+        event: server.checkpoint
+        caption: >-
+          Only now does this server begin a checkpoint. Until here it wrote each page's image at
+          most once.
+    chart: servers.*.wal.rate
+    figures:
+      - {label: WAL written, metric: servers.main.wal.bytes}
+      - {label: full-page images, metric: servers.main.wal.fpi}
+      - {label: checkpoints, metric: servers.main.checkpoints.timed}
+    explanation: >-
+      The first change to a page after a checkpoint writes the whole page to the WAL, so that
+      recovery can repair a torn write. More checkpoints mean more first changes. In return,
+      recovery after a crash has less WAL to replay.
+    experiment:
+      side: frequent
+      set: {postgresql.wal_compression: lz4}
+      prompt: Compress the full-page images. How much WAL is left?

@@ -3,14 +3,14 @@ title: One session idle in a transaction keeps every dead row version in the dat
 lesson: |
   A session updates one row and then waits 20 s before it commits. Its transaction ID holds back the
   xmin horizon, so no dead version in any table can be pruned until it ends. Ten hot teller rows
-  that fit on one page collect 8,000 dead versions, one per update in those 20 s. Their updates find
-  no free space and move to new pages, 49 in the end, and each lookup visits the pages that the row
-  has left. A session that is idle after only reading has no transaction ID and, in READ COMMITTED,
-  no snapshot, so it holds nothing back.
+  that fit on one page collect one dead version per update in those 20 s. Their updates find no free
+  space and move to new pages, and each lookup visits the pages that the row has left. A session
+  that is idle after only reading has no transaction ID and, in READ COMMITTED, no snapshot, so it
+  holds nothing back.
 
-  `idle_in_transaction_session_timeout` ends the first kind of session: at 2 s there are fewer than
-  800 dead versions. A host twice as large does not help, because the same updates leave the same
-  versions, and none can be removed.
+  `idle_in_transaction_session_timeout` ends the first kind of session, which limits the dead
+  versions. A host twice as large does not help, because the same updates leave the same versions,
+  and none can be removed.
 seed: 5
 duration: 30s
 warmup: 2s
@@ -44,6 +44,7 @@ expect:                                              # each update leaves a dead
   - servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20
   - transactions.forgotten.errors == 0
 
+base: {name: no-timeout, title: No timeout}
 variants:
   only-reads:
     title: Idle after a SELECT
@@ -95,3 +96,49 @@ claims:
     variant: timeout
     expect: [servers.main.xmin_horizon.age.max < 3s]
     by_construction: the check restates the variant's timeout of 2 s
+
+questions:
+  bloat:
+    title: Bloat
+    sides: [no-timeout, timeout]
+    setup: >-
+      An application updates a table of ten rows 400 times a second. At 5 s another session updates
+      one row of a different table, and then sits idle in its transaction for 20 s.
+    ask: Without a timeout, how many dead row versions pile up in the ten-row table?
+    choices:
+      - text: "Few: the idle session never touched that table"
+        right_if:
+          - base.servers.main.tables.pgbench_tellers.dead_tuples.max < 2000
+          - base.outage.write < 10s
+      - text: "Thousands: one for each update while the session is idle"
+        right_if: base.servers.main.tables.pgbench_tellers.dead_tuples.max > 0.9 * 400/s * 20s
+      - text: "None: the updates wait until the session commits"
+        right_if: base.outage.write >= 10s
+    watch: From 5 s, watch how long xmin is held, and the number of dead tuples.
+    moments:
+      - when: servers.main.xmin_horizon.age > 1s
+        caption: >-
+          A session is idle in its transaction and holds the xmin horizon. No row version that dies
+          from now on can be removed, in any table.
+      - side: timeout
+        at: 6s
+        when: servers.main.xmin_horizon.age < 0.5s
+        caption: >-
+          The timeout has ended the idle session. The horizon advances, and pruning can remove dead
+          rows again.
+      - side: no-timeout
+        when: servers.main.tables.pgbench_tellers.dead_tuples > 6000
+        caption: >-
+          The session is still idle. Ten live rows now share their table with thousands of dead
+          versions.
+    figures:
+      - {label: most dead rows, metric: servers.main.tables.pgbench_tellers.dead_tuples.max}
+      - {label: oldest xmin horizon, metric: servers.main.xmin_horizon.age.max}
+    explanation: >-
+      The xmin horizon is shared by all tables of a database. While one transaction stays open,
+      neither pruning nor vacuum may remove a row version that died after it began.
+      idle_in_transaction_session_timeout ends the session and lets the horizon advance.
+    experiment:
+      side: no-timeout
+      set: {postgresql.autovacuum_naptime: 1s}
+      prompt: Start autovacuum every second. Does that remove the dead rows any sooner?

@@ -2,17 +2,17 @@ name: neon-durability
 title: On Neon, a commit needs two of three safekeepers, and the compute holds nothing durable
 lesson: |
   A commit returns when two of three safekeepers have flushed its WAL. The second is in another
-  zone, so a write takes 1.3 ms here, against 0.35 ms on a local disk. Losing one safekeeper changes
+  zone, so a write pays for a round trip that a local disk avoids. Losing one safekeeper changes
   nothing. Losing two stops writes until one returns, while reads continue.
 
   The pageserver is not part of a commit. Without it, cached pages can be read and changed until
   the WAL that it has not ingested reaches max_replication_write_lag; then writers sleep.
 
-  The compute holds nothing durable. After a power failure it is ready in 55 ms, without redo, but
-  with empty caches: the p99 of reads rises from 0.24 to 1.1 ms. A replica that was 2 s behind is
-  promoted without loss, because it continues from the safekeepers' WAL. On local disks the same
-  failure loses about 200 commits. If the first compute still runs, the new term fences it. Only
-  asynchronous commits can be lost.
+  The compute holds nothing durable. After a power failure it is ready without redo, but with empty
+  caches, so reads go to the pageserver. A replica that was 2 s behind is promoted without loss,
+  because it continues from the safekeepers' WAL. On local disks the same failure loses the commits
+  of that time. If the first compute still runs, the new term fences it. Only asynchronous commits
+  can be lost.
 seed: 27
 duration: 20s
 warmup: 2s
@@ -46,6 +46,7 @@ expect:                                    # the client's round trip, and one to
   - latency.write.p50 > 0.2ms + 1ms
   - latency.write.p50 < 0.2ms + 1ms + 0.3ms
 
+base: {name: healthy, title: "Three safekeepers, no fault"}
 variants:
   one-safekeeper:
     title: One safekeeper is down for 10 s
@@ -72,7 +73,7 @@ variants:
     set: {faults: [{at: 10s, power_off: pg1, for: 1s}], postgresql.synchronous_commit: "off"}
     expect: [commits.lost > 0]
   replaced:
-    title: The compute is lost for good, and a replica that was cut off from it is promoted
+    title: Separated storage; a lagging replica is promoted
     set:
       servers.pg2: {zone: b, hardware: db, standby_of: pg1}
       workload.clients.writers.connect: &either
@@ -85,7 +86,7 @@ variants:
     observe: [servers.pg2.neon.elections == 1]
     expect: [commits.lost == 0]
   replaced-local:
-    title: The same on local disks, with an asynchronous standby
+    title: Local disks; a lagging replica is promoted
     set:
       servers.pg1.storage: {kind: local}
       servers.pg2: {zone: b, hardware: db, standby_of: pg1}
@@ -136,3 +137,51 @@ claims:
     variant: replaced-local
     expect: [commits.lost > 0]
     by_construction: the variant cuts off the standby 2 s before the crash
+
+questions:
+  separated-storage:
+    title: Separated storage
+    sides: [replaced-local, replaced]
+    setup: >-
+      At 8 s the replica stops receiving WAL from the primary. At 10 s the primary is lost for good,
+      and at 11 s the replica is promoted. One cluster uses local disks. The other keeps its WAL on
+      three safekeepers, as Neon does. Only the writers reconnect to the new primary.
+    ask: Which cluster loses the commits of the last two seconds?
+    choices:
+      - text: Only the one with local disks
+        right_if: [variants.replaced-local.commits.lost > 0, variants.replaced.commits.lost == 0]
+      - text: Only the one with separated storage
+        right_if: [variants.replaced-local.commits.lost == 0, variants.replaced.commits.lost > 0]
+      - text: Both, because the replica never received them
+        right_if: [variants.replaced-local.commits.lost > 0, variants.replaced.commits.lost > 0]
+    watch: From 8 s, watch where the WAL goes on each side.
+    moments:
+      - side: replaced-local
+        event: fault.began
+        when: commits.at_risk > 100
+        caption: >-
+          pg2 no longer receives WAL. New commits exist only on pg1's disk, while the other side
+          still sends them to its safekeepers.
+      - event: fault.began
+        count: 2
+        caption: pg1 is lost for good on both sides.
+      - side: replaced-local
+        event: server.promoted
+        when: commits.lost > 0
+        caption: pg2 is promoted with only the WAL that it had received. The later commits are lost.
+      - side: replaced
+        at: 13s
+        event: server.promoted
+        when: commits.lost == 0
+        caption: pg2 has continued from the safekeepers' WAL, so it has every acknowledged commit.
+    figures:
+      - {label: acknowledged commits lost, metric: commits.lost}
+      - {label: median write latency, metric: latency.write.p50}
+    explanation: >-
+      With separated storage, a commit is acknowledged once two of three safekeepers have it, and a
+      new primary starts from their WAL. Durability no longer depends on any one Postgres server.
+      Every commit pays a round trip to another zone for that.
+    experiment:
+      side: replaced
+      set: {postgresql.synchronous_commit: off}
+      prompt: Stop waiting for the safekeepers. Is separated storage still free of loss?

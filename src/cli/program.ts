@@ -311,6 +311,12 @@ function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => voi
     .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
     .option('--estimate', 'estimate the run time (default: for up to three files)')
     .option('--no-estimate', 'only validate')
+    .addOption(
+      new Option(
+        '--questions',
+        'simulate each question, to check its answer and moments',
+      ).conflicts('set'),
+    )
     .addHelpText('after', CHECK_EXAMPLES)
     .action(async (files: string[], options: CheckOptions) =>
       finish(await checkCommand(files, options, io)),

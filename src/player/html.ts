@@ -13,7 +13,7 @@ export interface PlayerAssets {
 export function renderPlayer(data: PlayerData, { script, style, worker }: PlayerAssets): string {
   const { name, title } = data.scenarios[0]!;
   return renderPage({
-    title: data.lessons.length > 0 ? 'The pgherd course' : title || name,
+    title: data.scenarios.length > 1 ? 'The pgherd course' : title || name,
     body: html`<div id="${ROOT_ID}"></div>
 <noscript>The player needs JavaScript.</noscript>
 ${embeddedJson(DATA_ID, data)}${embeddedJson(WORKER_ID, worker)}`,

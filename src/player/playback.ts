@@ -1,11 +1,13 @@
 /** Simulates one request and streams its frames. The worker is a thin shell around this. */
 import { MILLISECOND, type Nanoseconds, toSeconds } from '../kernel/time.ts';
+import type { GaugeReader } from '../measure/alerts.ts';
 import { topologyOf } from '../report/topology/topology.ts';
 import type { World } from '../run/build/world.ts';
 import { simulate } from '../run/simulate.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { FrameRecorder } from './frame.ts';
 import type { Frame } from './frame-model.ts';
+import { MomentFinder } from './lessons/moments.ts';
 import { messageOf, prepareRun } from './prepare.ts';
 import type { WorkerReply, WorkerRequest } from './protocol.ts';
 import { settingsOf } from './settings.ts';
@@ -32,6 +34,10 @@ export function playRun({ scenario: packed, run: request }: WorkerRequest, send:
   const { run, saved } = prepared;
   const { scenario } = run;
   let stream: FrameStream | undefined;
+  let gauges: () => GaugeReader;
+  const onGauges = (given: () => GaugeReader) => {
+    gauges = given;
+  };
   const onBuilt = (world: World) => {
     const start = {
       title: run.title,
@@ -43,9 +49,11 @@ export function playRun({ scenario: packed, run: request }: WorkerRequest, send:
       saved,
     };
     send({ kind: 'started', start });
-    stream = new FrameStream(world, scenario, send);
+    const { moments = [], variant } = request;
+    const finder = new MomentFinder(moments, variant, world.sim.trace, () => gauges());
+    stream = new FrameStream(world, scenario, finder, send);
   };
-  const result = simulate(run, { onBuilt });
+  const result = simulate(run, { onBuilt, onGauges });
   if ('refused' in result) {
     send({ kind: 'problems', problems: result.refused.map(messageOf) });
     return;
@@ -58,6 +66,7 @@ export function playRun({ scenario: packed, run: request }: WorkerRequest, send:
 class FrameStream {
   private readonly sim: World['sim'];
   private readonly recorder: FrameRecorder;
+  private readonly finder: MomentFinder;
   private readonly send: Send;
   /** The time between two polls, of which every `DENSITY`th is a regular frame. */
   private readonly tick: Nanoseconds;
@@ -69,9 +78,10 @@ class FrameStream {
   private stepsSent = Number.NEGATIVE_INFINITY;
   private frames: Frame[] = [];
 
-  constructor(world: World, scenario: Scenario, send: Send) {
+  constructor(world: World, scenario: Scenario, finder: MomentFinder, send: Send) {
     this.sim = world.sim;
     this.recorder = new FrameRecorder(world, scenario);
+    this.finder = finder;
     this.send = send;
     const { duration } = scenario;
     const interval = Math.max(
@@ -84,7 +94,7 @@ class FrameStream {
 
   /** Sends the remaining frames, the last of which shows the end of the run. */
   finish(): void {
-    this.frames.push(this.recorder.frame());
+    this.record();
     this.flush();
   }
 
@@ -97,11 +107,17 @@ class FrameStream {
     const isExtra =
       !isRegular && ticks < this.denseUntilTick && this.extraFrames++ < MOST_EXTRA_FRAMES;
     if (isRegular || isExtra) {
-      this.frames.push(this.recorder.frame());
+      this.record();
       if (this.frames.length >= BATCH_FRAMES || sim.steps - this.stepsSent >= BATCH_STEPS)
         this.flush();
     }
     return ++this.ticks * this.tick;
+  }
+
+  private record(): void {
+    const frame = this.recorder.frame();
+    this.frames.push(frame);
+    this.finder.inspect(frame);
   }
 
   private flush(): void {
@@ -109,7 +125,7 @@ class FrameStream {
     const events = notes
       .slice(this.notesSent)
       .map(({ at, kind, text }) => ({ t: toSeconds(at), kind, text }));
-    this.send({ kind: 'frames', frames: this.frames, events });
+    this.send({ kind: 'frames', frames: this.frames, moments: this.finder.times, events });
     this.frames = [];
     this.notesSent = notes.length;
     this.stepsSent = this.sim.steps;

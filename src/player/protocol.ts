@@ -4,6 +4,7 @@ import type { Topology } from '../report/topology/model.ts';
 import type { Planned } from '../sql/compile/request.ts';
 import type { DesignForm } from './designs/protocol.ts';
 import type { Frame } from './frame-model.ts';
+import type { Lesson, Moment, MomentTimes } from './lessons/model.ts';
 
 /** The ids of the page's elements: the player's root, `PlayerData` and the worker's source. */
 export const ROOT_ID = 'player';
@@ -15,7 +16,7 @@ export interface PlayerData {
   readonly version: string;
   /** One scenario for `pgherd play FILE`; those of all lessons for the course. */
   readonly scenarios: readonly PackedScenario[];
-  /** Empty unless the page is the course. */
+  /** The scenarios' questions. Without any, the page is the plain player. */
   readonly lessons: readonly Lesson[];
   /** The variants of the first scenario to open side by side: one or two. Empty for the course. */
   readonly variants: readonly string[];
@@ -51,38 +52,6 @@ export interface PackedVariant {
   readonly unchecked?: readonly string[];
 }
 
-/** A lesson of the course. All text is plain. */
-export interface Lesson {
-  /** For the address: `#async-failover`. */
-  readonly id: string;
-  readonly title: string;
-  /** The `name` of one of the page's scenarios. */
-  readonly scenario: string;
-  /** The situation, shown before the question. */
-  readonly setup: string;
-  readonly question: string;
-  readonly choices: readonly string[];
-  /** The index of the correct choice. */
-  readonly answer: number;
-  /** The left and the right side. */
-  readonly sides: readonly [LessonSide, LessonSide];
-  /** What to look at during playback. */
-  readonly watch: string;
-  /** The series of a chart to open instead of the events where the diagram shows little. */
-  readonly chart?: string;
-  /** The figures of the reveal, each read from both sides' results: see `reveal.ts`. */
-  readonly figures: readonly { readonly label: string; readonly metric: string }[];
-  /** Why the answer is right. It contains no results. */
-  readonly explanation: string;
-  /** A change to make on one side after the reveal. */
-  readonly experiment: SettingChange & { readonly side: 0 | 1; readonly prompt: string };
-}
-
-export interface LessonSide {
-  readonly variant: string;
-  readonly label: string;
-}
-
 /** A change as `--set` makes it. `value` is YAML text; `null` removes the key. */
 export interface SettingChange {
   readonly path: string;
@@ -106,6 +75,8 @@ export interface RunRequest {
   readonly seed: number | null;
   readonly changes: readonly SettingChange[];
   readonly faults: readonly AddedFault[];
+  /** A lesson's moments to look for. They do not affect the run. */
+  readonly moments?: readonly Moment[];
 }
 
 /** A setting that is worth changing in this scenario. */
@@ -145,6 +116,11 @@ export interface WorkerRequest {
  */
 export type WorkerReply =
   | { readonly kind: 'started'; readonly start: RunStart }
-  | { readonly kind: 'frames'; readonly frames: Frame[]; readonly events: RunEvent[] }
+  | {
+      readonly kind: 'frames';
+      readonly frames: Frame[];
+      readonly events: RunEvent[];
+      readonly moments: MomentTimes;
+    }
   | { readonly kind: 'finished'; readonly result: RunResult }
   | { readonly kind: 'problems'; readonly problems: string[] };

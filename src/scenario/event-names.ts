@@ -1,11 +1,13 @@
-/** Collects the names of the events that can trigger a fault (`when`). */
+/** Collects the names of the events that can trigger a fault or a lesson's moment. */
 
 import { FaultEvents } from '../faults/events.ts';
 import { HaEvents } from '../ha/events.ts';
 import { Trace } from '../kernel/index.ts';
 import { PostgresEvents } from '../postgres/events.ts';
 import { WorkloadEvents } from '../workload/events.ts';
+import type { Path } from './problem.ts';
 import type { Context } from './resolve/context.ts';
+import { nearest } from './suggest.ts';
 
 class Declarations extends Trace {
   readonly names: string[] = [];
@@ -17,9 +19,17 @@ class Declarations extends Trace {
 }
 
 /** Returns the event names. A component's events exist only if the file uses the component. */
-export function eventNames({ file, catalog }: Context): readonly string[] {
+function eventNames({ file, catalog }: Context): readonly string[] {
   const trace = new Declarations({ now: 0 });
   const always = [PostgresEvents, HaEvents, WorkloadEvents, FaultEvents];
   for (const Events of [...always, ...catalog.events(file)]) new Events(trace);
   return trace.names;
+}
+
+/** Reports `event` unless the file's components can emit it. */
+export function checkEvent(context: Context, path: Path, event: string): void {
+  const names = eventNames(context);
+  if (names.includes(event)) return;
+  const hint = { nearest: nearest(event, names) };
+  context.findings.problem(path, 'is not an event such as txn.acknowledged', hint);
 }

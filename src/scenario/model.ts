@@ -28,6 +28,8 @@ export interface Scenario extends ComponentFields {
   readonly title: string;
   /** Markdown. */
   readonly lesson: string;
+  /** As written, and only in the base. The player resolves them against the variants. */
+  readonly questions?: NonNullable<ScenarioFile['questions']>;
   readonly seed: number;
   readonly duration: Nanoseconds;
   readonly warmup: Nanoseconds;

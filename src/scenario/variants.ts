@@ -148,7 +148,7 @@ function variantsOf(document: ScenarioDocument): Readonly<Record<string, Variant
 
 /** Returns the document without the sections that describe several runs. */
 function plainDocument(document: ScenarioDocument): ScenarioDocument {
-  const { base, variants, sweep, claims, ...value } = document.value;
+  const { base, variants, sweep, claims, questions, ...value } = document.value;
   return { ...document, value };
 }
 
@@ -213,7 +213,16 @@ function withOptions(
 }
 
 /** Sections that apply to all runs and cannot be overridden for one. */
-const FIXED = new Set(['name', 'base', 'variants', 'sweep', 'sweep_expect', 'claims', 'slo']);
+const FIXED = new Set([
+  'name',
+  'base',
+  'variants',
+  'sweep',
+  'sweep_expect',
+  'claims',
+  'questions',
+  'slo',
+]);
 
 /** Applies one run's overrides. A sweep point may remove a value that is already absent. */
 function changed(

@@ -14,7 +14,7 @@ export function bundled(name: string): Source {
 
 /** Packs a scenario, and passes it through JSON as the page does. */
 export function packed(source: Source, set: readonly string[] = []): PackedScenario {
-  return JSON.parse(JSON.stringify(packSource(source, set)));
+  return JSON.parse(JSON.stringify(packSource(source, set).scenario));
 }
 
 export function repliesTo(scenario: PackedScenario, request: Partial<RunRequest>): WorkerReply[] {

@@ -13,6 +13,7 @@ const MOST_ESTIMATES = 3;
 export interface CheckOptions {
   set?: string[];
   estimate?: boolean;
+  questions?: boolean;
 }
 
 /** `pgherd check FILE...`: prints every problem in the files, and how long their runs take. */
@@ -24,7 +25,7 @@ export async function checkCommand(
   let status: ExitStatus = EXIT.held;
   const estimates = options.estimate ?? files.length <= MOST_ESTIMATES;
   for (const file of files) {
-    const valid = await checkOne(file, options.set ?? [], estimates, io);
+    const valid = await checkOne(file, options, estimates, io);
     if (!valid) status = EXIT.badInput;
   }
   return status;
@@ -32,7 +33,7 @@ export async function checkCommand(
 
 async function checkOne(
   file: string,
-  set: readonly string[],
+  { set = [], questions: simulates = false }: CheckOptions,
   estimates: boolean,
   io: Io,
 ): Promise<boolean> {
@@ -55,10 +56,18 @@ async function checkOne(
   }
   for (const refusal of refusals) io.stderr.write(`${refusal}\n`);
   if (refusals.size > 0) return false;
+  // With --set, the player leaves the questions out.
+  const hasQuestions = set.length === 0 && runs[0]?.run?.scenario.questions !== undefined;
+  const questions = hasQuestions
+    ? await (await import('../play/questions.ts')).checkQuestions(found.source, simulates)
+    : { problems: [], lines: simulates ? ['no questions'] : [] };
+  for (const problem of questions.problems) io.stderr.write(`${formatProblem(problem)}\n`);
+  if (questions.problems.length > 0) return false;
   const names = shortNames(runs.map((run) => run.variant)).slice(0, MOST_NAMES);
   const more = runs.length > MOST_NAMES ? ` and ${runs.length - MOST_NAMES} more` : '';
   const count = runs.length === 1 ? '1 run' : `${runs.length} runs`;
   io.stdout.write(`${found.source.file}: valid, ${count}: ${names.join(', ')}${more}\n`);
+  for (const line of questions.lines) io.stdout.write(`  ${line}\n`);
   const resolved = runs.flatMap(({ run }) => run ?? []);
   if (estimates && resolved.length > 0)
     for (const line of await estimateLines(resolved)) io.stdout.write(`  ${line}\n`);

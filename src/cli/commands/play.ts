@@ -27,7 +27,8 @@ export function addPlay(program: Command, io: Io, finish: (status: ExitStatus) =
     .summary('watch and change a run in the browser, or take the course')
     .description(
       'Opens a player that animates a scenario. You can add faults, change settings and compare ' +
-        'two variants. Without a file, opens a course of ten lessons. The page is served on ' +
+        'two variants. A scenario with `questions` opens as a lesson, unless you give --variant ' +
+        'or --set. Without a file, opens a course of ten lessons. The page is served on ' +
         '127.0.0.1 until you press Ctrl-C, and the simulation runs in the browser.',
     )
     .argument('[file]', 'a scenario file, or the name of a bundled scenario')

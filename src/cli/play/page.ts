@@ -1,13 +1,15 @@
 /** Builds the player's page from a scenario file, or from the course's bundled scenarios. */
 import { asset } from '../../platform/assets.ts';
 import { interruptibly } from '../../platform/interrupt.ts';
-import { LESSONS } from '../../player/course.ts';
+import { COURSE } from '../../player/course.ts';
 import { renderPlayer } from '../../player/html.ts';
+import { type Lessons, resolveLessons } from '../../player/lessons/resolve.ts';
 import { packScenario } from '../../player/pack.ts';
 import type { PackedScenario, PlayerData } from '../../player/protocol.ts';
 import { loadScenario } from '../../run/load.ts';
 import { knownMetric } from '../../scenario/checks/metric-names.ts';
 import { formatProblem } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
 import { type Planned, type PlanRequest, requestText } from '../../sql/compile/request.ts';
 import { Plans, usualSources } from '../../sql/planner/plans.ts';
 import type { Source } from '../../workers/model.ts';
@@ -46,16 +48,24 @@ export async function scenarioPage(file: string, options: PageOptions, io: Io): 
     if (refusals.length > 0) return { ok: false, messages: refusals.map(formatProblem) };
     variants.push(run.variant);
   }
-  const scenarios = [await interruptibly(() => packSource(source, set))];
-  const data = { version: io.version, scenarios, lessons: [], variants, seed };
+  const asks = options.variant === undefined && set.length === 0;
+  const { scenario, lessons, problems } = await interruptibly(() => packSource(source, set));
+  if (asks && problems.length > 0) return { ok: false, messages: problems.map(formatProblem) };
+  const data = {
+    version: io.version,
+    scenarios: [scenario],
+    lessons: asks ? lessons : [],
+    variants,
+    seed,
+  };
   return { ok: true, html: render(data), inputs: inputsOf(source) };
 }
 
 export function coursePage({ variant, set, seed }: PageOptions, io: Io): Page {
   if (variant !== undefined || set !== undefined || seed !== undefined)
     return wrong('--variant, --set and --seed need a scenario: pgherd play FILE');
-  const scenarios: PackedScenario[] = JSON.parse(asset('course.json'));
-  const data = { version: io.version, scenarios, lessons: LESSONS, variants: [], seed: null };
+  const course: Pick<PlayerData, 'scenarios' | 'lessons'> = JSON.parse(asset('course.json'));
+  const data = { version: io.version, variants: [], seed: null, ...course };
   const designForm = JSON.parse(asset('design-form.json'));
   return { ok: true, html: render({ ...data, designForm }), inputs: courseFiles(io.scenarios) };
 }
@@ -63,11 +73,17 @@ export function coursePage({ variant, set, seed }: PageOptions, io: Io): Page {
 /** Returns the paths of the lessons' scenarios in the folder of bundled scenarios. */
 export function courseFiles(folder: string): string[] {
   const bundled = bundledScenarios(folder);
-  return [...new Set(LESSONS.map(({ scenario }) => bundled.get(scenario)!))];
+  return COURSE.map((name) => bundled.get(name)!);
+}
+
+/** A scenario for the page, with its lessons or the problems in its questions. */
+export interface PackedSource extends Lessons {
+  readonly scenario: PackedScenario;
+  readonly locate: Run['locate'];
 }
 
 /** Packs a valid scenario whose plans are in `source` or in a cache. */
-export function packSource(source: Source, set: readonly string[] = []): PackedScenario {
+export function packSource(source: Source, set: readonly string[] = []): PackedSource {
   const cache = new Plans(usualSources(), source.plans ?? new Map());
   const used = new Map<string, Planned>();
   const plans = (request: PlanRequest) => {
@@ -78,7 +94,9 @@ export function packSource(source: Source, set: readonly string[] = []): PackedS
   const options = { knownMetric, readFile: filesOf(source), plans, file: source.file, set };
   const loaded = loadScenario(source.text, options);
   if (!loaded.ok) throw new Error(formatProblem(loaded.problems[0]!));
-  return packScenario(loaded.runs, [...used]);
+  const { runs } = loaded;
+  const scenario = packScenario(runs, [...used]);
+  return { scenario, locate: runs[0]!.locate, ...resolveLessons(runs, scenario) };
 }
 
 function render(data: PlayerData): string {

@@ -1,8 +1,8 @@
 /** A lesson's answer, with its figures from the runs on the screen and an experiment to try. */
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Lesson } from '../protocol.ts';
-import { revealedFigures } from '../reveal.ts';
+import type { Experiment, Lesson } from '../lessons/model.ts';
+import { type JudgedChoice, judgeChoices, revealedFigures } from '../lessons/reveal.ts';
 import type { Playback } from './playback.ts';
 import { noResults, resultsOf, sideHeads } from './results.ts';
 import { badge, button, problemList } from './widgets.ts';
@@ -13,26 +13,48 @@ interface AnswerProps {
   readonly prediction: number;
 }
 
+/** The runs without the student's changes decide which choice is right. */
 export function Answer({ playback, lesson, prediction }: AnswerProps) {
-  const isRight = prediction === lesson.answer;
+  const originals = playback.sides.flatMap(({ original }) => original ?? []);
+  if (originals.length < playback.sides.length)
+    return playback.isChanged ? h('p', { class: 'why' }, 'Still simulating…') : noResults(playback);
+  const choices = judgeChoices(lesson, originals);
   return h(
     'div',
     { class: 'answer' },
-    h(
-      'p',
-      { role: 'status' },
-      h('b', { class: isRight ? 'good' : 'bad' }, isRight ? '✓ Correct: ' : '✗ The answer is: '),
-      h('b', null, lesson.choices[lesson.answer]),
-    ),
-    figureTable(playback, lesson),
-    h('p', null, lesson.explanation),
+    h('div', { role: 'status' }, verdicts(choices, choices[prediction]!)),
+    lesson.figures.length > 0 && figureTable(playback, lesson),
+    choices.some(({ isRight }) => isRight) && h('p', null, lesson.explanation),
   );
 }
 
+/** Returns a line for the guess, and one for each other choice that is right. */
+function verdicts(choices: readonly JudgedChoice[], guess: JudgedChoice) {
+  const line = (colour: string, label: string, text: string) =>
+    h('p', null, h('b', { class: colour }, `${label}: `), text);
+  const others = choices
+    .filter((each) => each.isRight && each !== guess)
+    .map(({ text }) => line('good', guess.isRight ? '✓ Also right' : '✓ Right answer', text));
+  if (guess.isRight) return [line('good', '✓ Your prediction is right', guess.text), others];
+  return [
+    guess.undecided
+      ? line('doubtful', '? Your prediction cannot be decided', guess.undecided)
+      : line('bad', '✗ Your prediction', guess.text),
+    others.length > 0
+      ? others
+      : line('doubtful', 'No right answer', 'the results match no choice.'),
+  ];
+}
+
+interface SuggestionProps {
+  readonly playback: Playback;
+  readonly experiment: Experiment;
+}
+
 /** The lesson's suggestion for a change, with a button that makes it. */
-export function Experiment({ playback, lesson }: Omit<AnswerProps, 'prediction'>) {
+export function Suggestion({ playback, experiment }: SuggestionProps) {
   const [problems, setProblems] = useState<readonly string[]>([]);
-  const { side, path, value, prompt } = lesson.experiment;
+  const { side, path, value, prompt } = experiment;
   const apply = () =>
     playback.apply(playback.sides[side]!, { kind: 'setting', path, value }).then(setProblems);
   return h(
@@ -41,7 +63,7 @@ export function Experiment({ playback, lesson }: Omit<AnswerProps, 'prediction'>
     h(
       'p',
       null,
-      badge(side),
+      playback.sides.length > 1 && badge(side),
       prompt,
       ' ',
       button('Try it', apply, { title: `${path} = ${value}` }),
@@ -69,8 +91,7 @@ function figureTable(playback: Playback, lesson: Lesson) {
   return h(
     'table',
     { class: 'results' },
-    sides.some(({ changes }) => changes.length > 0) &&
-      h('caption', { class: 'why' }, 'These figures include your changes.'),
+    playback.isChanged && h('caption', { class: 'why' }, 'These figures include your changes.'),
     sideHeads(playback),
     h('tbody', null, rows),
   );

@@ -29,6 +29,8 @@ export function Charts({ playback, first }: ChartsProps) {
   const chart =
     charts.find((each) => each.title === title) ??
     charts.find((each) => first !== undefined && each.series === first) ??
+    // A single run has one chart for all statistics of its latency.
+    charts.find((each) => first?.startsWith(`${each.series}.`)) ??
     charts.find(sidesDiffer) ??
     charts[0];
   if (!results) return noResults(playback);

@@ -1,10 +1,12 @@
-/** The course: the list of lessons, and the lesson or form that the address's fragment names. */
+/** A page with lessons: their list, or the lesson or other view that the address's fragment names. */
 import { h } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { prepareWorkers } from '../client.ts';
-import type { Lesson, PlayerData } from '../protocol.ts';
+import type { Lesson } from '../lessons/model.ts';
+import type { PlayerData } from '../protocol.ts';
 import { DESIGNS_FRAGMENT, DesignsView } from './designs-view.ts';
-import { LessonView } from './lesson-view.ts';
+import { EXPLORE_FRAGMENT, LessonView } from './lesson-view.ts';
+import { ScenarioView } from './scenario-view.ts';
 
 /** The index of the choice that the student made, by lesson id. */
 type Predictions = ReadonlyMap<string, number>;
@@ -18,15 +20,19 @@ export function Course({ data }: { readonly data: PlayerData }) {
     onChange();
     return () => removeEventListener('hashchange', onChange);
   }, []);
-  const lesson = data.lessons.find(({ id }) => `#${id}` === fragment);
+  const { lessons, scenarios } = data;
+  const ownTitle = scenarios.length === 1 ? scenarios[0]!.title : null;
+  const lesson = lessons.find(({ id }) => lessons.length === 1 || `#${id}` === fragment);
   const form = fragment.split('/')[0] === DESIGNS_FRAGMENT ? data.designForm : undefined;
   useEffect(() => {
-    const ofCourse = lesson ? `${lesson.title} · pgherd course` : 'pgherd course';
+    const ofCourse = lesson ? `${lesson.title} · pgherd` : (ownTitle ?? 'pgherd course');
     document.title = form ? 'Compare designs · pgherd' : ofCourse;
     if (!lesson) prepareWorkers(2);
   }, [lesson, form]);
   if (form) return h(DesignsView, { data, form, fragment });
-  if (!lesson) return lessonList(data, predictions);
+  if (ownTitle !== null && fragment === EXPLORE_FRAGMENT)
+    return h(ScenarioView, { data, nav: h('nav', null, h('a', { href: '#' }, 'Questions')) });
+  if (!lesson) return lessonList(data, ownTitle, predictions);
   return h(LessonView, {
     key: lesson.id,
     data,
@@ -36,7 +42,11 @@ export function Course({ data }: { readonly data: PlayerData }) {
   });
 }
 
-function lessonList({ lessons, designForm }: PlayerData, predictions: Predictions) {
+function lessonList(
+  { lessons, designForm }: PlayerData,
+  heading: string | null,
+  predictions: Predictions,
+) {
   const item = ({ id, title, question }: Lesson, index: number) =>
     h(
       'li',
@@ -52,11 +62,11 @@ function lessonList({ lessons, designForm }: PlayerData, predictions: Prediction
   return h(
     'main',
     { class: 'course' },
-    h('h1', null, 'Distributed PostgreSQL: predict, then watch'),
+    h('h1', null, heading ?? 'Distributed PostgreSQL: predict, then watch'),
     h(
       'p',
       { class: 'why' },
-      'Each lesson asks a question. Choose an answer, watch two simulated clusters side by side, ',
+      'Each lesson asks a question. Choose an answer, watch the simulation, ',
       'then change a setting or crash a server yourself.',
     ),
     designForm &&

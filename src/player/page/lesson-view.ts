@@ -1,8 +1,10 @@
 /** One lesson: the question, then playback, then the answer. */
 import { h } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Lesson, PlayerData } from '../protocol.ts';
-import { Answer, Experiment } from './answer.ts';
+import type { Choice, Lesson } from '../lessons/model.ts';
+import type { PlayerData } from '../protocol.ts';
+import { Answer, Suggestion } from './answer.ts';
+import { Narration } from './caption.ts';
 import { Dock } from './dock.ts';
 import type { Playback } from './playback.ts';
 import { Results } from './results.ts';
@@ -12,6 +14,9 @@ import { SideView } from './side-view.ts';
 import { focusPlayButton } from './transport.ts';
 import { usePlayback } from './use-playback.ts';
 import { button, Panel } from './widgets.ts';
+
+/** The address of the plain player on a page with one scenario. No question can have this name. */
+export const EXPLORE_FRAGMENT = '#/explore';
 
 interface LessonProps {
   readonly data: PlayerData;
@@ -24,7 +29,8 @@ interface LessonProps {
 export function LessonView({ data, lesson, prediction, onPredict }: LessonProps) {
   const scenario = data.scenarios.find(({ name }) => name === lesson.scenario)!;
   const isConcealed = prediction === null;
-  const options = lesson.sides.map((side) => ({ scenario, seed: data.seed, ...side }));
+  const { moments, experiment } = lesson;
+  const options = lesson.sides.map((side) => ({ scenario, seed: data.seed, moments, ...side }));
   const playback = usePlayback(options, !isConcealed);
   useEffect(() => {
     if (isConcealed) return;
@@ -38,33 +44,42 @@ export function LessonView({ data, lesson, prediction, onPredict }: LessonProps)
   return h(
     'main',
     { class: 'screen lesson' },
-    header(data.lessons, lesson),
+    header(data, lesson),
     h('div', { class: 'stage' }, playback.sides.map(sideView)),
+    !isConcealed && h(Narration, { playback, lesson }),
     isConcealed
       ? h(Question, { lesson, onPredict })
       : h(Dock, {
           playback,
           chart: lesson.chart,
           firstPanel: lessonPanel(playback, lesson, prediction),
-          suggestion: playback.hasEnded && h(Experiment, { playback, lesson }),
+          suggestion: playback.hasEnded && experiment && h(Suggestion, { playback, experiment }),
         }),
   );
 }
 
-function header(lessons: readonly Lesson[], lesson: Lesson) {
+function header({ lessons, scenarios }: PlayerData, lesson: Lesson) {
   const index = lessons.indexOf(lesson);
   const link = (text: string, to: Lesson | undefined) =>
     to ? h('a', { href: `#${to.id}`, title: to.title }, text) : h('span', { class: 'why' }, text);
   return h(
     'header',
     null,
-    h('h1', null, h('span', { class: 'why' }, `${index + 1}. `), lesson.title),
+    h(
+      'h1',
+      null,
+      lessons.length > 1 && h('span', { class: 'why' }, `${index + 1}. `),
+      lesson.title,
+    ),
     h(
       'nav',
       { 'aria-label': 'Lessons' },
-      link('Previous', lessons[index - 1]),
-      h('a', { href: '#' }, 'All lessons'),
-      link('Next', lessons[index + 1]),
+      lessons.length > 1 && [
+        link('Previous', lessons[index - 1]),
+        h('a', { href: '#' }, 'All lessons'),
+        link('Next', lessons[index + 1]),
+      ],
+      scenarios.length === 1 && h('a', { href: EXPLORE_FRAGMENT }, 'Explore'),
     ),
   );
 }
@@ -75,7 +90,7 @@ function Question({ lesson, onPredict }: Pick<LessonProps, 'lesson' | 'onPredict
     event.preventDefault();
     if (choice !== null) onPredict(choice);
   };
-  const option = (text: string, index: number) =>
+  const option = ({ text }: Choice, index: number) =>
     h(
       'label',
       null,
@@ -99,12 +114,17 @@ function Question({ lesson, onPredict }: Pick<LessonProps, 'lesson' | 'onPredict
   );
 }
 
-/** Shows what to watch until playback has reached the end, and then the answer. */
+/** Shows the question until playback has reached the end, and then the answer. */
 function lessonPanel(playback: Playback, lesson: Lesson, prediction: number) {
   const question = () => [
+    h('p', null, lesson.setup),
     h('p', null, h('b', null, lesson.question)),
-    h('p', null, h('span', { class: 'why' }, 'Your prediction: '), lesson.choices[prediction]),
-    h('p', null, h('span', { class: 'why' }, 'What to watch: '), lesson.watch),
+    h(
+      'p',
+      null,
+      h('span', { class: 'why' }, 'Your prediction: '),
+      lesson.choices[prediction]!.text,
+    ),
     !playback.hasEnded && button('Skip to the answer', () => playback.skipToEnd()),
   ];
   if (!playback.hasEnded) return h(Panel, { views: { Question: question } });

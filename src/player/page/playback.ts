@@ -1,3 +1,5 @@
+import type { Moment } from '../lessons/model.ts';
+import { type Pause, pausesOf } from '../lessons/pauses.ts';
 import { type Change, roundedTime } from './changes.ts';
 import type { Recording } from './recording.ts';
 import { Side, type SideOptions } from './side.ts';
@@ -14,6 +16,10 @@ export class Playback {
   isPlaying = false;
   /** Whether the clock has been at the end of the run. */
   hasEnded = false;
+  /** The moment of a lesson at which playback is paused. */
+  moment: Moment | null = null;
+  /** The moments that playback has passed, which tells simultaneous ones apart. */
+  private shown: readonly Moment[] = [];
   private chosenSpeed: number | null = null;
   /** Whether the clock follows the simulation as fast as it goes. */
   private isSkipping = false;
@@ -49,6 +55,19 @@ export class Playback {
     return !this.isSimulating && this.time >= this.duration;
   }
 
+  get isChanged(): boolean {
+    return this.sides.some(({ changes }) => changes.length > 0);
+  }
+
+  /** The pauses found so far. A changed run has none, because their captions may be untrue of it. */
+  get pauses(): Pause[] {
+    const { sides } = this;
+    if (this.isChanged) return [];
+    const timesOf = (variant: string) =>
+      sides.find(({ options }) => options.variant === variant)?.recording?.moments;
+    return pausesOf(sides[0]?.options.moments ?? [], timesOf);
+  }
+
   get speed(): number {
     const fits = (speed: number) => speed >= 1 && this.duration / speed <= WATCHING_SECONDS;
     return this.chosenSpeed ?? SPEEDS.find(fits) ?? SPEEDS.at(-1)!;
@@ -65,24 +84,42 @@ export class Playback {
   }
 
   setPlaying(isPlaying: boolean): void {
-    if (isPlaying && this.isAtEnd) this.time = 0;
+    if (isPlaying && this.isAtEnd && !this.moment) this.seek(0);
+    if (isPlaying) this.moment = null;
     this.isPlaying = isPlaying;
     this.isSkipping = false;
     this.onChange();
   }
 
-  /** Advances the clock by `elapsed` real seconds. It waits where the simulation is behind. */
+  /** Advances by `elapsed` real seconds. It waits for the simulation, and stops at a pause. */
   advance(elapsed: number): void {
     const wanted = this.isSkipping ? this.duration : this.time + elapsed * this.speed;
-    this.moveTo(Math.max(this.time, Math.min(wanted, this.simulated)));
+    const target = Math.max(this.time, Math.min(wanted, this.simulated));
+    const isDue = ({ moment, time }: Pause) =>
+      time >= this.time && time <= target && !this.shown.includes(moment);
+    const pause = this.isSkipping ? undefined : this.pauses.find(isDue);
+    if (pause) this.pauseAt(pause);
+    else this.moveTo(target);
+  }
+
+  /** Goes to a pause and shows its caption. */
+  pauseAt({ moment, time }: Pause): void {
+    const moments = this.pauses.map((each) => each.moment);
+    this.seek(time);
+    this.shown = moments.slice(0, moments.indexOf(moment) + 1);
+    this.moment = moment;
+    this.setPlaying(false);
   }
 
   seek(time: number): void {
+    this.moment = null;
+    this.shown = [];
     this.isSkipping = false;
     this.moveTo(Math.max(0, Math.min(time, this.simulated)));
   }
 
   skipToEnd(): void {
+    this.moment = null;
     this.isPlaying = true;
     this.isSkipping = true;
     this.advance(0);
@@ -123,6 +160,7 @@ export class Playback {
     const at = last.kind === 'setting' ? 0 : last.at;
     await side.rerun(side.changes.slice(0, -1), at);
     this.time = Math.min(this.time, at);
+    this.shown = [];
     this.onChange();
   }
 

@@ -1,5 +1,6 @@
 import type { RunEvent, RunMark, RunResult } from '../../measure/result.ts';
 import type { Frame } from '../frame-model.ts';
+import type { MomentTimes } from '../lessons/model.ts';
 import type { RunStart, WorkerReply } from '../protocol.ts';
 
 const secondOf = (frame: Frame): number => frame.at / 1e9;
@@ -15,6 +16,7 @@ export class Recording {
   readonly start: RunStart;
   readonly frames: Frame[] = [];
   events: readonly RunEvent[] = [];
+  moments: MomentTimes = [];
   result: RunResult | null = null;
   /** The reasons why the run stopped early. */
   problems: readonly string[] = [];
@@ -26,6 +28,7 @@ export class Recording {
   receive(reply: WorkerReply): void {
     if (reply.kind === 'frames') {
       for (const frame of reply.frames) this.frames.push(frame);
+      this.moments = reply.moments;
       if (reply.events.length > 0) this.events = this.events.concat(reply.events);
     } else if (reply.kind === 'finished') {
       this.result = reply.result;

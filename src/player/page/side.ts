@@ -1,6 +1,7 @@
 import type { RunResult } from '../../measure/result.ts';
 import { startRun } from '../client.ts';
 import type { Frame } from '../frame-model.ts';
+import type { Moment } from '../lessons/model.ts';
 import type { PackedScenario } from '../protocol.ts';
 import { type Change, requested } from './changes.ts';
 import { Recording } from './recording.ts';
@@ -10,6 +11,8 @@ export interface SideOptions {
   readonly variant: string;
   readonly label: string;
   readonly seed: number | null;
+  /** Present on the sides of a lesson, which all have the same list. */
+  readonly moments?: readonly Moment[];
 }
 
 /** One variant on the screen, with the user's changes and the run that they give. */
@@ -26,6 +29,7 @@ export class Side {
   private previous: Recording | null = null;
   private sharedUntil = 0;
   private cancelRun = () => {};
+  private cancelOriginal = () => {};
   private cancelAttempt = () => {};
   private readonly onChange: () => void;
 
@@ -44,20 +48,24 @@ export class Side {
    * resolves if another call comes first.
    */
   rerun(changes: readonly Change[], sharedUntil: number): Promise<readonly string[]> {
-    const { scenario, variant, seed } = this.options;
+    const { scenario, variant, seed, moments } = this.options;
+    // The unchanged run decides a lesson's answer, so it finishes even if another replaces it.
+    const mustFinish = moments !== undefined && this.recording === null;
+    const request = { variant, seed, moments: moments ?? [], ...requested(changes) };
     this.cancelAttempt();
     return new Promise((resolve) => {
       let recording: Recording | null = null;
-      const cancel = startRun(scenario, { variant, seed, ...requested(changes) }, (reply) => {
+      const cancel = startRun(scenario, request, (reply) => {
         if (reply.kind === 'started') {
           recording = new Recording(reply.start);
           this.adopt(recording, changes, sharedUntil);
-          this.cancelRun = cancel;
+          if (mustFinish) this.cancelOriginal = cancel;
+          else this.cancelRun = cancel;
           resolve([]);
         } else if (recording) recording.receive(reply);
         else if (reply.kind === 'problems') resolve(reply.problems);
         if (reply.kind === 'finished') {
-          this.previous = null;
+          if (recording === this.recording) this.previous = null;
           if (changes.length === 0) this.original = reply.result;
         }
         this.onChange();
@@ -79,6 +87,7 @@ export class Side {
   close(): void {
     this.cancelAttempt();
     this.cancelRun();
+    this.cancelOriginal();
   }
 
   private adopt(recording: Recording, changes: readonly Change[], sharedUntil: number): void {

@@ -88,6 +88,15 @@ function Timeline({ playback }: { readonly playback: Playback }) {
       value: time,
       onInput,
     }),
+    playback.pauses
+      .filter((pause) => pause.time <= simulated)
+      .map((pause, index) =>
+        button(null, () => playback.pauseAt(pause), {
+          class: 'moment',
+          style: { left: cssShare(pause.time, duration) },
+          title: `Key moment ${index + 1}`,
+        }),
+      ),
   );
 }
 

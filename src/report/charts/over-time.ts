@@ -30,6 +30,11 @@ const RESOURCES: readonly Family[] = [
   family('*.servers', 'Server connections of the pool', 'count', 'largest pool'),
 ];
 const LATENCIES = ['p50', 'p95', 'p99', 'mean'];
+/** The series by which a lesson can open a chart. */
+export const CHART_SERIES: readonly string[] = [
+  ...[...LAGS, ...RESOURCES].map(({ series }) => series),
+  ...LATENCIES.map((statistic) => `latency.${statistic}`),
+];
 /** When variants are compared, up to this many standbys have charts of their own. */
 const MOST_STANDBYS = 4;
 
@@ -88,7 +93,7 @@ function latencies(runs: readonly NamedRun[]): TimeChart[] {
   const lines = LATENCIES.flatMap((statistic, style) =>
     linesOf(runs, `latency.${statistic}`, statistic).map((line) => ({ ...line, style })),
   );
-  return [{ title: 'Latency', unit: 'seconds', lines }];
+  return [{ title: 'Latency', series: 'latency', unit: 'seconds', lines }];
 }
 
 function lags(runs: readonly NamedRun[]): TimeChart[] {
@@ -98,6 +103,7 @@ function lags(runs: readonly NamedRun[]): TimeChart[] {
   return standbys.flatMap((standby) =>
     LAGS.map(({ series, title, unit }) => ({
       title: `${title}, ${standby}`,
+      series,
       unit,
       lines: linesOf(runs, series.split('*').join(standby)),
       isSmall: true,

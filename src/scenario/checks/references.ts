@@ -63,7 +63,8 @@ function unknownInVariant(
   );
 }
 
-function whyUnknown(
+/** Returns why none of `named` can have the referenced metric; null if it can exist. */
+export function whyUnknown(
   { name, variant, metric }: Reference,
   named: readonly Run[],
   { knownMetric: isKnown = knownMetric, catalog }: PipelineOptions,

@@ -140,7 +140,8 @@ export function resolveAlerts(context: Context, scope: MetricScope): Alert[] {
     const path = ['alerts', name, 'when'];
     const parsed = parseComparison(when);
     if (parsed.ok) {
-      checkGauges(context, path, parsed.comparison, scope);
+      checkGauges(context, path, parsed.comparison, scope, 'an alert');
+      checkUnits(context, path, parsed.comparison);
       return [{ name, when: parsed.comparison, holdsFor, every }];
     }
     const { why, offset, nearest: hint } = parsed.error;
@@ -149,10 +150,19 @@ export function resolveAlerts(context: Context, scope: MetricScope): Alert[] {
   });
 }
 
-function checkGauges(context: Context, path: Path, when: Comparison, scope: MetricScope): void {
+/** Checks that a comparison names only gauges and `others`. `subject` is, say, "an alert". */
+export function checkGauges(
+  context: Context,
+  path: Path,
+  when: Comparison,
+  scope: MetricScope,
+  subject: string,
+  others: readonly string[] = [],
+): void {
   for (const { name, offset } of metricsOf(when)) {
+    if (others.includes(name)) continue;
     if (splitReference(name).variant !== null) {
-      const why = 'names a run, but an alert is evaluated during its own run; use a number';
+      const why = `names a run, but ${subject} is evaluated during its own run; use a number`;
       context.findings.problem(path, why, { offset, what: quoted(name) });
       continue;
     }
@@ -161,10 +171,14 @@ function checkGauges(context: Context, path: Path, when: Comparison, scope: Metr
     const hint = verdict.known ? undefined : verdict.nearest?.replace(/\.\w+$/, '');
     const why =
       (verdict.known ? undefined : verdict.why) ??
-      'has no instantaneous value; an alert needs a gauge, named without a suffix such as .max';
-    context.findings.problem(path, why, { offset, what: quoted(name), nearest: hint });
+      `has no instantaneous value; ${subject} needs a gauge, named without a suffix such as .max` +
+        (others.length > 0 ? `, or one of ${others.join(', ')}` : '');
+    context.findings.problem(path, why, {
+      offset,
+      what: quoted(name),
+      nearest: nearest(name, others) ?? hint,
+    });
   }
-  checkUnits(context, path, when);
 }
 
 /** Resolves the invariants and their limits, rejecting unknown names. */

@@ -2,10 +2,9 @@ import type { FaultStart } from '../../faults/fault.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import type { Fault } from '../catalog-types.ts';
 import { leastOf, toDistribution } from '../duration-spec.ts';
-import { eventNames } from '../event-names.ts';
+import { checkEvent } from '../event-names.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
-import { nearest } from '../suggest.ts';
 import type { Context } from './context.ts';
 import { FaultTargets, type Named } from './targets.ts';
 
@@ -31,12 +30,7 @@ function startOf(
 ): FaultStart {
   const { at, when } = given;
   if (when !== undefined) {
-    const names = eventNames(context);
-    if (!names.includes(when.event)) {
-      const hint = { nearest: nearest(when.event, names) };
-      const why = 'is not an event such as txn.acknowledged';
-      context.findings.problem([...path, 'when', 'event'], why, hint);
-    }
+    checkEvent(context, [...path, 'when', 'event'], when.event);
     return { kind: 'event', event: when.event, count: when.count ?? 1 };
   }
   const earliest = leastOf(at!);

@@ -48,6 +48,7 @@ export function resolveScenario(context: Context): Scenario {
     name: file.name ?? 'scenario',
     title: file.title ?? file.name ?? 'scenario',
     lesson: file.lesson ?? '',
+    ...(file.questions && { questions: file.questions }),
     seed: file.seed ?? 1,
     duration,
     warmup: file.warmup ?? 0,

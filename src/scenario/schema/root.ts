@@ -12,15 +12,13 @@ import {
   start,
 } from './machines.ts';
 import { measured } from './measured.ts';
+import { question } from './questions.ts';
 import { sizeSection } from './size.ts';
-import { count, duration, name, named, optional, section, text } from './values.ts';
+import { comparison, count, duration, name, named, optional, section, text } from './values.ts';
 import { workload } from './workload.ts';
 
 /** The schema of a scenario file. The JSON Schema and docs/reference are generated from it. */
 
-const comparison = z
-  .string({ error: 'is not a comparison such as latency.write.p99 < 20ms' })
-  .max(1000, 'a comparison has at most 1,000 characters');
 const comparisons = z.array(comparison).max(1000);
 
 const claim = section('a claim', {
@@ -183,6 +181,11 @@ const checks = ({ faults }: CatalogSchemas) => ({
     z.array(claim),
     'statements to test; each is reported as holding, true by construction, contradicted or ' +
       'not observed, and never fails the run',
+  ),
+  questions: optional(
+    named(question),
+    'named questions for students, which `pgherd play` shows as lessons and `pgherd check` ' +
+      'validates; they do not affect a run',
   ),
   invariants: optional(
     z.array(invariant),

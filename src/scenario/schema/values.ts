@@ -266,6 +266,10 @@ export const text = ofKind(
   z.union([z.string(), z.number(), z.boolean()]).transform(String),
 );
 
+export const comparison = z
+  .string({ error: 'is not a comparison such as latency.write.p99 < 20ms' })
+  .max(1000, 'a comparison has at most 1,000 characters');
+
 export const fileName = z.string().describe('the path of a file, relative to the scenario');
 
 /** A text or `{file: PATH}`. `expand/` has replaced a well-formed file by its text by now. */

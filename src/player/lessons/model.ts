@@ -1,0 +1,48 @@
+/** A scenario's question with its names resolved, as the page embeds it. All text is plain. */
+import type { Nanoseconds } from '../../kernel/time.ts';
+import type { Comparison } from '../../scenario/checks/expression.ts';
+import type { SettingChange } from '../protocol.ts';
+
+export interface Lesson {
+  /** The key in `questions`, and the address's fragment: `#async-failover`. */
+  readonly id: string;
+  readonly title: string;
+  /** The `name` of one of the page's scenarios. */
+  readonly scenario: string;
+  readonly setup: string | undefined;
+  readonly question: string;
+  readonly choices: readonly Choice[];
+  /** One side, or the left and the right. */
+  readonly sides: readonly { readonly variant: string; readonly label: string }[];
+  readonly watch: string | undefined;
+  readonly moments: readonly Moment[];
+  /** The series of a chart to open instead of the events. */
+  readonly chart: string | undefined;
+  readonly figures: readonly { readonly label: string; readonly metric: string }[];
+  readonly explanation: string | undefined;
+  readonly experiment: Experiment | undefined;
+}
+
+export interface Choice {
+  readonly text: string;
+  readonly rightIf: readonly Comparison[];
+}
+
+/** A pause in playback. It happens in a run at the first frame that meets all its conditions. */
+export interface Moment {
+  readonly caption: string;
+  /** The variants in all of whose runs the moment must have happened. */
+  readonly variants: readonly string[];
+  readonly earliest: Nanoseconds;
+  readonly event: { readonly name: string; readonly count: number } | null;
+  readonly when: readonly Comparison[];
+}
+
+/** The second at which each of a lesson's moments happened in one run; null if it has not. */
+export type MomentTimes = readonly (number | null)[];
+
+/** A change to suggest after the answer. `side` is an index into the lesson's sides. */
+export interface Experiment extends SettingChange {
+  readonly side: number;
+  readonly prompt: string;
+}

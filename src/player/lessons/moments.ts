@@ -1,0 +1,51 @@
+/** Finds the frames of a run at which a lesson's moments happen. */
+import { toSeconds } from '../../kernel/time.ts';
+import type { Trace } from '../../kernel/trace.ts';
+import type { GaugeReader } from '../../measure/alerts.ts';
+import { evaluate } from '../../scenario/checks/expression.ts';
+import type { Frame } from '../frame-model.ts';
+import type { Moment, MomentTimes } from './model.ts';
+
+/** The figures of the diagram that a moment's `when` can name, besides gauges. */
+export const FRAME_VALUES = new Map<string, (frame: Frame) => number>([
+  ['commits.lost', ({ commitsLost }) => commitsLost],
+  ['commits.at_risk', ({ commitsAtRisk }) => commitsAtRisk],
+  ['commits.waiting', ({ servers }) => servers.reduce((sum, each) => sum + each.waitingCommits, 0)],
+  ['throughput.tps', ({ tps }) => tps],
+  ['split_brain.servers', ({ servers }) => servers.filter((each) => each.isSplitBrain).length],
+]);
+
+export class MomentFinder {
+  times: MomentTimes;
+  private readonly moments: readonly Moment[];
+  private readonly variant: string;
+  private readonly trace: Trace;
+  private readonly gauges: () => GaugeReader;
+
+  constructor(
+    moments: readonly Moment[],
+    variant: string,
+    trace: Trace,
+    gauges: () => GaugeReader,
+  ) {
+    this.times = moments.map(() => null);
+    this.moments = moments;
+    this.variant = variant;
+    this.trace = trace;
+    this.gauges = gauges;
+  }
+
+  /** Records the moments that first happen at `frame`, which must show the present instant. */
+  inspect(frame: Frame): void {
+    const readGauge = this.gauges();
+    const read = (name: string) => FRAME_VALUES.get(name)?.(frame) ?? readGauge(name);
+    const happens = ({ variants, earliest, event, when }: Moment) =>
+      variants.includes(this.variant) &&
+      frame.at >= earliest &&
+      (event === null || (this.trace.find(event.name)?.count ?? 0) >= event.count) &&
+      when.every((each) => evaluate(each, read).holds);
+    this.times = this.moments.map(
+      (moment, i) => this.times[i] ?? (happens(moment) ? toSeconds(frame.at) : null),
+    );
+  }
+}

@@ -1,0 +1,53 @@
+/** Plays a lesson without a browser, to find the mistakes that only its runs reveal. */
+import type { RunResult } from '../../measure/result.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import { playRun } from '../playback.ts';
+import type { PackedScenario } from '../protocol.ts';
+import type { Lesson, MomentTimes } from './model.ts';
+import { type Pause, pausesOf } from './pauses.ts';
+import { type JudgedChoice, judgeChoices } from './reveal.ts';
+
+export interface Rehearsal {
+  readonly results: readonly RunResult[];
+  readonly choices: readonly JudgedChoice[];
+  readonly pauses: readonly Pause[];
+  /** Empty if exactly one choice is right, every moment happens and every figure has a value. */
+  readonly findings: readonly Finding[];
+}
+
+export function rehearse(scenario: PackedScenario, lesson: Lesson): Rehearsal {
+  const { moments } = lesson;
+  const results: RunResult[] = [];
+  const times = new Map<string, MomentTimes>();
+  const findings: Finding[] = [];
+  const report = (path: Finding['path'], what: string, why: string) =>
+    findings.push({ path: ['questions', lesson.id, ...path], what, why });
+  for (const { variant } of lesson.sides) {
+    const run = { variant, seed: null, changes: [], faults: [], moments };
+    playRun({ scenario, run }, (reply) => {
+      if (reply.kind === 'frames') times.set(variant, reply.moments);
+      else if (reply.kind === 'finished') results.push(reply.result);
+      else if (reply.kind === 'problems') report(['sides'], variant, reply.problems.join('; '));
+    });
+  }
+  if (findings.length > 0) return { results, choices: [], pauses: [], findings };
+
+  const choices = judgeChoices(lesson, results);
+  const right = choices.filter(({ isRight }) => isRight).length;
+  if (right !== 1) {
+    const why = `${right === 0 ? 'none is' : `${right} are`} right`;
+    report(['choices'], 'choices', `${why}; change \`right_if\` so that exactly one is`);
+  }
+  for (const [i, { undecided }] of choices.entries())
+    if (undecided) report(['choices', i], 'the choice', `cannot be decided: ${undecided}`);
+  for (const [i, { variants }] of moments.entries()) {
+    const missed = variants.filter((variant) => times.get(variant)![i] === null).join(' or ');
+    const why = `never happens in ${missed}; change its conditions or its \`side\``;
+    if (missed) report(['moments', i], 'the moment', why);
+  }
+  for (const [i, { metric }] of lesson.figures.entries()) {
+    if (results.some(({ metrics }) => typeof metrics[metric] === 'number')) continue;
+    report(['figures', i, 'metric'], metric, 'has no value on any side; choose another metric');
+  }
+  return { results, choices, pauses: pausesOf(moments, (each) => times.get(each)), findings };
+}

@@ -1,0 +1,202 @@
+/** Turns a scenario's `questions` into lessons, and finds the mistakes that need no simulation. */
+import { catalog } from '../../components/language.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import { CHART_SERIES } from '../../report/charts/over-time.ts';
+import { type Comparison, metricsOf, splitReference } from '../../scenario/checks/expression.ts';
+import { whyUnknown } from '../../scenario/checks/references.ts';
+import { checkGauges, resolveComparisons } from '../../scenario/checks/resolve.ts';
+import { checkEvent } from '../../scenario/event-names.ts';
+import { inTextOrder } from '../../scenario/normalize.ts';
+import { Findings, type Path, type Problem } from '../../scenario/problem.ts';
+import { type Context, unknownName } from '../../scenario/resolve/context.ts';
+import { metricScope } from '../../scenario/resolve/scenario.ts';
+import type { Question } from '../../scenario/schema/questions.ts';
+import { type Run, unique } from '../../scenario/variants.ts';
+import { prepareRun } from '../prepare.ts';
+import type { PackedScenario } from '../protocol.ts';
+import { yamlText } from '../saved.ts';
+import type { Experiment, Lesson, Moment } from './model.ts';
+import { FRAME_VALUES } from './moments.ts';
+
+export interface Lessons {
+  /** Not to be used if there are problems. */
+  readonly lessons: readonly Lesson[];
+  readonly problems: readonly Problem[];
+}
+
+/** Resolves the questions of the scenario that has these runs, of which the first is the base. */
+export function resolveLessons(runs: readonly Run[], packed: PackedScenario): Lessons {
+  const { scenario, locate } = runs[0]!;
+  const findings = new Findings();
+  const lessons = Object.entries(scenario.questions ?? {}).flatMap(([id, question]) => {
+    const context = contextFor(runs[0]!, findings);
+    const sides = resolveSides(context, ['questions', id, 'sides'], question, runs);
+    return sides ? resolveLesson({ context, sides, packed }, id, question) : [];
+  });
+  // A number without its unit would silently make another choice right, so it is an error here.
+  const problems = [...findings.problems, ...findings.warnings].map((each) => locate(each));
+  return { lessons, problems: inTextOrder(unique(problems)) };
+}
+
+/** The runs that one question plays, and the context that collects its problems. */
+interface Stage {
+  readonly context: Context;
+  readonly sides: readonly Run[];
+  readonly packed: PackedScenario;
+}
+
+function contextFor({ values }: Run, findings: Findings): Context {
+  return { file: catalog.schema.parse(values), findings, options: {}, catalog };
+}
+
+const nameOf = (run: Run): string => run.name ?? run.variant;
+
+/** Returns the run with this name in a list; the list is empty if there is none. */
+function find(
+  context: Context,
+  path: Path,
+  name: string,
+  kind: string,
+  runs: readonly Run[],
+): Run[] {
+  const found = runs.filter((run) => run.variant === name || run.name === name);
+  if (found.length === 0) unknownName(context, path, name, kind, runs.map(nameOf));
+  return found;
+}
+
+function resolveSides(
+  context: Context,
+  path: Path,
+  { sides: names = ['base'] }: Question,
+  runs: readonly Run[],
+): Run[] | null {
+  const named = runs.filter(({ kind }) => kind !== 'point');
+  const sides = names.flatMap((name, i) => find(context, [...path, i], name, 'a variant', named));
+  if (sides.length < names.length) return null;
+  if (sides[0] !== sides[1]) return sides;
+  context.findings.problem([...path, 1], 'is already the first side; name another variant');
+  return null;
+}
+
+function resolveLesson(stage: Stage, id: string, question: Question): Lesson {
+  const { context, sides, packed } = stage;
+  const { setup, watch, chart, explanation, experiment, figures = [], moments = [] } = question;
+  const path = ['questions', id];
+  if (chart !== undefined && !CHART_SERIES.includes(chart))
+    unknownName(context, [...path, 'chart'], chart, 'a chart', CHART_SERIES);
+  for (const [i, { metric }] of figures.entries())
+    checkFigure(stage, [...path, 'figures', i, 'metric'], metric);
+  return {
+    id,
+    title: question.title ?? packed.title,
+    scenario: packed.name,
+    question: question.ask,
+    choices: question.choices.map(({ text, right_if: texts }, i) => ({
+      text,
+      rightIf: resolveRightIf(stage, [...path, 'choices', i, 'right_if'], texts),
+    })),
+    sides: sides.map((run) => ({
+      variant: run.variant,
+      label: run.title === packed.title ? nameOf(run) : run.title,
+    })),
+    moments: moments.map((each, i) => resolveMoment(stage, [...path, 'moments', i], each)),
+    experiment: experiment && resolveExperiment(stage, [...path, 'experiment'], experiment),
+    ...{ setup, watch, chart, figures, explanation },
+  };
+}
+
+/** Checks that at least one side has the metric. */
+function checkFigure({ context, sides }: Stage, path: Path, metric: string): void {
+  const wrong = sides.map(({ variant }) =>
+    whyUnknown({ name: metric, offset: 0, variant, metric }, sides, { catalog }),
+  );
+  if (wrong.every((each) => each !== null)) context.findings.problem(path, wrong[0]!.why, wrong[0]);
+}
+
+function resolveRightIf(stage: Stage, path: Path, texts: readonly string[]): Comparison[] {
+  const { context, sides } = stage;
+  const comparisons = resolveComparisons(context, path, texts, null);
+  for (const comparison of comparisons) {
+    const at = [...path, texts.indexOf(comparison.text)];
+    for (const { name, offset } of metricsOf(comparison)) {
+      const { variant: prefixed, metric } = splitReference(name);
+      const side = sides.find(({ variant }) =>
+        prefixed === null ? sides.length === 1 : variant === prefixed,
+      );
+      const prefixes = sides.map(({ kind, variant }) =>
+        kind === 'base' ? '"base."' : `"variants.${variant}."`,
+      );
+      const wrong = side
+        ? whyUnknown({ name, offset, variant: side.variant, metric }, sides, { catalog })
+        : { why: `names no side of this question; start it with ${prefixes.join(' or ')}` };
+      if (wrong) context.findings.problem(at, wrong.why, { what: `"${name}"`, offset, ...wrong });
+    }
+  }
+  return comparisons;
+}
+
+/** Returns the side that the `side` key under `path` names, or every side if there is no key. */
+function sidesNamed(
+  { context, sides }: Stage,
+  path: Path,
+  side: string | undefined,
+): readonly Run[] {
+  if (side === undefined) return sides;
+  return find(context, [...path, 'side'], side, 'a side of this question', sides);
+}
+
+function resolveMoment(
+  stage: Stage,
+  path: Path,
+  { caption, side, at, event, count, when: texts = [] }: NonNullable<Question['moments']>[number],
+): Moment {
+  const { context } = stage;
+  const { findings } = context;
+  if (at === undefined && event === undefined && texts.length === 0)
+    findings.problem(path, 'needs `at` (a time), `event` or `when` (a comparison)');
+  if (count !== undefined && event === undefined)
+    findings.problem([...path, 'count'], 'has no effect without `event`; add one, or remove it');
+  const when = resolveComparisons(context, [...path, 'when'], texts, null);
+  const runs = sidesNamed(stage, path, side);
+  for (const run of runs) {
+    const { duration } = run.scenario;
+    if (at !== undefined && at > duration) {
+      const why = `is after the end of the run at ${toSeconds(duration)} s; use an earlier time`;
+      findings.problem([...path, 'at'], why);
+    }
+    if (event !== undefined) checkEvent(contextFor(run, findings), [...path, 'event'], event);
+    const scope = metricScope(run.scenario, [], catalog);
+    for (const each of when) {
+      const place = [...path, 'when', texts.indexOf(each.text)];
+      checkGauges(context, place, each, scope, 'a moment', [...FRAME_VALUES.keys()]);
+    }
+  }
+  return {
+    caption,
+    variants: runs.map(({ variant }) => variant),
+    earliest: at ?? 0,
+    event: event === undefined ? null : { name: event, count: count ?? 1 },
+    when,
+  };
+}
+
+/** Resolves an experiment, and checks that the page can make its change. */
+function resolveExperiment(
+  stage: Stage,
+  path: Path,
+  { side, set, prompt }: NonNullable<Question['experiment']>,
+): Experiment | undefined {
+  const { findings } = stage.context;
+  const [run] = sidesNamed(stage, path, side);
+  const changes = Object.entries(set).map(([target, value]) => ({
+    path: target,
+    value: yamlText(value) ?? JSON.stringify(value),
+  }));
+  if (changes.length !== 1)
+    findings.problem([...path, 'set'], 'needs exactly one change, such as {duration: 60s}');
+  const [change] = changes;
+  if (!run || !change) return undefined;
+  const tried = prepareRun(stage.packed, { variant: run.variant, seed: null, changes, faults: [] });
+  if (!tried.ok) findings.problem([...path, 'set'], tried.problems[0]!, { what: 'the experiment' });
+  return { side: stage.sides.indexOf(run), prompt, ...change };
+}

@@ -1,0 +1,44 @@
+/** Reads a lesson's right answer and its figures from the results of its sides. */
+import type { RunResult } from '../../measure/result.ts';
+import { formatValue, unitOf } from '../../report/units.ts';
+import { evaluate, splitReference } from '../../scenario/checks/expression.ts';
+import type { Lesson } from './model.ts';
+
+export interface JudgedChoice {
+  readonly text: string;
+  readonly isRight: boolean;
+  /** Why the choice is neither right nor wrong: no comparison is false, but one has no value. */
+  readonly undecided: string | undefined;
+}
+
+/** Evaluates each choice. `results` are in the order of the lesson's sides. */
+export function judgeChoices(lesson: Lesson, results: readonly RunResult[]): JudgedChoice[] {
+  const read = (name: string) => {
+    const { variant, metric } = splitReference(name);
+    const side = variant === null ? 0 : lesson.sides.findIndex((each) => each.variant === variant);
+    return results[side]!.metrics[metric];
+  };
+  return lesson.choices.map(({ text, rightIf }) => {
+    const unmet = rightIf.map((each) => evaluate(each, read)).filter(({ holds }) => !holds);
+    const undecided = unmet.every(({ why }) => why) ? unmet[0]?.why : undefined;
+    return { text, isRight: unmet.length === 0, undecided };
+  });
+}
+
+/** A figure of a lesson, formatted with its unit for each side. */
+export interface RevealedFigure {
+  readonly label: string;
+  readonly values: readonly string[];
+}
+
+/** Reads a lesson's figures from the results of its sides. */
+export function revealedFigures(lesson: Lesson, results: readonly RunResult[]): RevealedFigure[] {
+  return lesson.figures.map(({ label, metric }) => ({
+    label,
+    values: results.map(({ metrics }) => {
+      // An outage that lasts to the end of the run would have been longer in a longer run.
+      const bound = metrics[`${metric}.ongoing`] ? '≥ ' : '';
+      return bound + formatValue(metrics[metric], unitOf(metric));
+    }),
+  }));
+}

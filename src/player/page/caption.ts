@@ -1,0 +1,38 @@
+/** The strip under a lesson's diagrams: a moment's caption, or else what to watch. */
+import { h } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
+import type { Lesson } from '../lessons/model.ts';
+import type { Playback } from './playback.ts';
+import { focusPlayButton } from './transport.ts';
+import { badge, button } from './widgets.ts';
+
+interface NarrationProps {
+  readonly playback: Playback;
+  readonly lesson: Lesson;
+}
+
+/** The strip keeps its height between captions, so that the diagrams do not move. */
+export function Narration({ playback, lesson }: NarrationProps) {
+  const { moment, sides } = playback;
+  useLayoutEffect(() => {
+    const isTyping = document.activeElement?.closest('form, dialog');
+    if (moment && !isTyping) focusPlayButton();
+  }, [moment]);
+  if (!moment) {
+    if (playback.isAtEnd || (lesson.moments.length === 0 && !lesson.watch)) return null;
+    const text = playback.isChanged
+      ? 'Captions are off, because they describe the runs without your changes.'
+      : (lesson.watch ?? lesson.question);
+    return h('div', { class: 'narration', 'aria-live': 'polite' }, h('p', null, text));
+  }
+  const side = sides.findIndex(({ options }) => options.variant === moment.variants[0]);
+  return h(
+    'div',
+    { class: 'narration caption', 'aria-live': 'polite' },
+    h('p', null, moment.variants.length < sides.length && badge(side), moment.caption),
+    button('Continue', () => playback.setPlaying(true), {
+      class: 'primary',
+      title: 'Continue (Space)',
+    }),
+  );
+}

@@ -1,0 +1,68 @@
+/** The `questions` section, which `pgherd play` shows as lessons. */
+import { z } from 'zod';
+import { comparison, count, duration, oneOrMore, optional, section, text } from './values.ts';
+
+/** Two lines under the diagrams, at 1280 by 720. */
+const LONGEST_CAPTION = 220;
+
+const sentence = z.string().trim().min(1, 'is empty; write the text to show');
+
+const choice = section('a choice', {
+  text: text.describe('the answer as the student reads it'),
+  right_if: oneOrMore(comparison).describe(
+    'the comparisons that must all be true at the end for this choice to be right; with two ' +
+      'sides, write metrics as base.METRIC or variants.NAME.METRIC',
+  ),
+});
+
+const moment = section('a moment', {
+  caption: sentence
+    .max(LONGEST_CAPTION, `has more than ${LONGEST_CAPTION} characters; split it into two moments`)
+    .describe(`the text to show during the pause, up to ${LONGEST_CAPTION} characters`),
+  side: optional(text, 'the side on which the moment must have happened; default every side'),
+  at: optional(duration, 'the time of the pause; with `event` or `when`, its earliest time'),
+  event: optional(text, 'an event that must have occurred, such as fault.began or server.promoted'),
+  count: optional(count(1), 'how often the event must have occurred; default 1'),
+  when: optional(
+    oneOrMore(comparison),
+    'comparisons that must all be true of current values: gauges without a suffix, ' +
+      'commits.lost, commits.at_risk, commits.waiting, throughput.tps or split_brain.servers',
+  ),
+});
+
+const figure = section('a figure', {
+  label: sentence.describe('the name of the row'),
+  metric: text.describe('the metric to show for each side, such as commits.lost'),
+});
+
+const experiment = section('an experiment', {
+  prompt: sentence.describe('the suggestion as the student reads it'),
+  side: optional(text, 'the side to change; default the first'),
+  set: z.record(z.string(), z.unknown()).describe('one value to change, by dotted path'),
+});
+
+export const question = section('a question', {
+  title: optional(sentence, "the heading of the lesson; default the scenario's title"),
+  sides: optional(
+    z.array(text).min(1, 'needs a variant, or base').max(2, 'the player shows at most two sides'),
+    'one or two variants to play, each under its title; default base',
+  ),
+  setup: optional(sentence, 'the situation, shown before the question'),
+  ask: sentence.describe('the question, which the student answers before playback'),
+  choices: z
+    .array(choice)
+    .min(2, 'needs at least two choices')
+    .max(6, 'can have at most six choices')
+    .describe('two to six answers; the runs decide which is right'),
+  watch: optional(sentence, 'what to look at during playback'),
+  moments: optional(
+    z.array(moment).max(50),
+    'pauses with a caption, each at the first frame that meets all of its conditions',
+  ),
+  chart: optional(text, 'a chart to open instead of the event log, such as latency.p50'),
+  figures: optional(z.array(figure).max(20), 'the results to show with the answer'),
+  explanation: optional(sentence, 'the reason for the result, shown with the answer'),
+  experiment: optional(experiment, 'a change to suggest after the answer'),
+});
+
+export type Question = z.output<typeof question>;
