@@ -170,6 +170,7 @@ function reporting(command: Command): Command {
     )
     .option('--html <file>', 'write an HTML report with charts');
   return addExportOptions(command)
+    .option('--verbose', 'print all figures, warnings, events, lost commits and claims')
     .option('--bill', 'itemize the monthly cost, with the key and source of each price')
     .option('--quiet', 'print no results or progress; only set the exit status');
 }

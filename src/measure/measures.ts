@@ -6,6 +6,7 @@ import type { ConsistencyCheck } from './consistency/check.ts';
 import { allOf, type Meter, type MetricFamily, MetricSheet } from './family.ts';
 import type { OperationHistory } from './history/history.ts';
 import { InvariantWatches, type Promised } from './invariants/watches.ts';
+import { AroundOutage } from './latency/around-outage.ts';
 import { Statements } from './latency/statements.ts';
 import type { LedgerReport } from './loss/ledger.ts';
 import type { Observed } from './observed.ts';
@@ -93,6 +94,12 @@ export class Measures {
     this.warm = run.clock.now >= run.warmup;
     this.alerts = new Alerts(rules, run.clock.now);
     this.meterOf = new Map(FAMILIES.map((family, i) => [family, meters[i] ?? null]));
+  }
+
+  /** Adds a meter for the periods around downtime; null without faults. Call before the run. */
+  measurePeriods(): AroundOutage | null {
+    const { run, shared } = this;
+    return run.faultVictims.length > 0 ? new AroundOutage(run, shared.inFlight) : null;
   }
 
   /** The next time at which the simulation must pause for `onDue`. */

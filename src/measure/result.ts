@@ -180,6 +180,24 @@ export type OutagePhase =
   | 'choice'
   | 'reply';
 
+/** The transactions that were acknowledged between two simulated seconds. */
+export interface PeriodResult {
+  from: number;
+  until: number;
+  /** Transactions that never finished. The latencies count them with their age at the end. */
+  unfinished: number;
+  /** Throughput, and the median and 99th percentile of read and of write latency. */
+  metrics: { readonly [name: string]: number | null };
+}
+
+/** A run divided by its downtime. A period is null if no measured time falls into it. */
+export interface OutagePeriods {
+  before: PeriodResult | null;
+  /** Includes the time in which the backlog is served, and any time between several outages. */
+  during: PeriodResult;
+  after: PeriodResult | null;
+}
+
 /** A scenario value as represented in YAML or JSON. */
 export type PlainValue =
   | string
@@ -309,6 +327,8 @@ export interface RunResult extends Warned, Matched {
   /** By total time, highest first; absent if there are none, or in estimates. */
   statements?: StatementResult[];
   outages: Outage[];
+  /** Present if a run with faults had downtime, except in estimates. Not in the JSON. */
+  periods?: OutagePeriods;
   /** Lost commits, up to 100,000; `commits.lost` has the full count. */
   losses: LostCommit[];
   /** Messages of failed consistency checks. Any entry is an internal error in the simulator. */

@@ -21,7 +21,12 @@ export interface EstimationTable {
 export function withOrigin(runs: readonly RunResult[], metric: string, text: string): string {
   const estimated = runs.find((run) => run.estimated)?.estimated;
   if (!estimated) return text;
-  return `~${text} ${estimated.origins[metric]?.startsWith('twin') ? 'T' : 'W'}`;
+  return `~${text} ${estimated.origins[metric]?.startsWith('twin') ? 'S' : 'F'}`;
+}
+
+/** Removes the letter that `withOrigin` adds, and keeps the tilde. */
+export function withoutOrigin(cell: string): string {
+  return cell.replace(/ [SF]$/, '');
 }
 
 /** Returns the paragraph that explains the marks, or null if no run is estimated. */
@@ -30,10 +35,10 @@ export function estimationNote(runs: readonly RunResult[]): string | null {
   if (factors.length === 0) return null;
   const range = new Set([Math.min(...factors), Math.max(...factors)].map(formatNumber));
   return (
-    `~ Estimated with --fast. T: from a twin with ${[...range].join(' to ')} times less data and ` +
-    'load, scaled back. W: from short full-scale windows, weighted by the time that each stands ' +
-    'for. The windows start with warm caches and vacuumed tables of ' +
-    'the initial size, so they miss rare stalls.'
+    `~ Estimated with --fast. S: from a scaled-down copy with ${[...range].join(' to ')} times ` +
+    'less data and load. F: from short full-scale samples, weighted by the time that each stands ' +
+    'for. The samples start with warm caches and vacuumed tables of the initial size, so they ' +
+    'miss rare stalls.'
   );
 }
 
@@ -44,10 +49,10 @@ export function estimationTables(runs: readonly RunResult[]): EstimationTable[] 
     const { estimated, variant } = run;
     if (!estimated) return [];
     const of = runs.length > 1 ? ` (${variant})` : '';
-    const head = ['window', 'at', 'length', 'stands for', 'tps', 'p99', 'busiest'];
+    const head = ['sample', 'at', 'length', 'stands for', 'tps', 'p99', 'busiest'];
     return [
       ...slowFigures(run, estimated).map(({ title, rows }) => ({ title: title + of, rows })),
-      { title: `Full-scale windows${of}`, rows: [head, ...estimated.windows.map(windowRow)] },
+      { title: `Full-scale samples${of}`, rows: [head, ...estimated.windows.map(windowRow)] },
     ];
   });
 }

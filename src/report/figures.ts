@@ -1,14 +1,24 @@
-import { checksOf } from '../measure/checks.ts';
+import { checksOf, failedChecksOf } from '../measure/checks.ts';
 import { read } from '../measure/reading.ts';
-import type { RunResult } from '../measure/result.ts';
+import type { ComparisonResult, RunResult } from '../measure/result.ts';
 import { conditionName } from '../postgres/protocol/sqlstates.ts';
 import { metricsOf, parseComparison, splitReference } from '../scenario/checks/expression.ts';
-import { shorten } from './terminal/style.ts';
 import { type Unit, unitOf } from './units.ts';
 
 const MOST_ASKED = 12;
 const MOST_ERRORS = 3;
-const LONGEST_CONDITION = 30;
+/** If no resource is used more than this, none of them is worth naming as the busiest. */
+const IDLE = 0.1;
+
+/** Plain words for the condition names that are long or obscure. */
+const CONDITIONS: Readonly<Record<string, string>> = {
+  '08001': 'could not connect',
+  '08007': 'commit outcome unknown',
+  '25006': 'read-only transaction',
+  '25P03': 'idle transaction timeout',
+  '28000': 'not authorized',
+  '55000': 'object in the wrong state',
+};
 
 /** Names of figures that are derived for the table; no check can use them. */
 export const DERIVED = {
@@ -49,8 +59,34 @@ export const WORST_GROUPS: ReadonlyMap<string, 'read' | 'write'> = new Map([
 
 /** Returns the unit of a metric or of a `DERIVED` figure. */
 export function unitOfFigure(metric: string): Unit {
-  return DERIVED_UNITS.get(metric) ?? unitOf(metric);
+  return DERIVED_UNITS.get(metric) ?? unitOf(periodOf(metric).metric);
 }
+
+export const PERIODS = ['before', 'during', 'after'] as const;
+type Period = (typeof PERIODS)[number];
+
+/** The metrics that are measured in each period around an outage, with their short labels. */
+export const BY_PERIOD: ReadonlyMap<string, string> = new Map([
+  ['throughput.tps', 'throughput'],
+  ['latency.read.p50', 'read median'],
+  ['latency.read.p99', 'read p99'],
+  ['latency.write.p50', 'write median'],
+  ['latency.write.p99', 'write p99'],
+]);
+
+/** Names the derived figure of a metric in one period. */
+export function inPeriod(period: Period, metric: string): string {
+  return `${period}:${metric}`;
+}
+
+/** Reverses `inPeriod`. The period is null for a figure of the whole run. */
+export function periodOf(name: string): { period: Period | null; metric: string } {
+  const period = PERIODS.find((each) => name.startsWith(`${each}:`)) ?? null;
+  return { period, metric: period ? name.slice(period.length + 1) : name };
+}
+
+const ASKED = ['failed', 'checked', 'named'] as const;
+type Asked = (typeof ASKED)[number];
 
 /** A labelled metric in the results table. */
 export interface Figure {
@@ -60,6 +96,10 @@ export interface Figure {
   short: string | null;
   /** `always` shows the row even if it is zero; `if any` needs a nonzero value in some run. */
   shown: 'always' | 'if any';
+  /** The label for use without the row above it, if `label` depends on that row. */
+  alone?: string;
+  /** Present if a failed check, another check, or only a precondition or claim names the metric. */
+  asked?: Asked;
 }
 
 const figure = (
@@ -95,7 +135,7 @@ export const KEY_FIGURES: readonly Figure[] = [
   figure('  promotion', 'failover.promotion.mean'),
   figure('  routing', 'failover.routing.mean'),
   figure('  reconnecting', 'failover.reconnect.mean'),
-  figure('  crash to first commit', 'failover.total.mean'),
+  figure('  failure to first commit', 'failover.total.mean'),
   figure('switchovers', 'switchover.count'),
   figure('split brain (two primaries)', 'split_brain.duration', 'split brain'),
   figure('  commits during split brain', 'split_brain.commits'),
@@ -119,6 +159,26 @@ export const KEY_FIGURES: readonly Figure[] = [
   figure('busiest resource', DERIVED.busiest, 'busiest'),
   figure('monthly cost', 'cost.monthly', 'cost/month'),
 ];
+
+const LABELS_ALONE: ReadonlyMap<string, string> = new Map([
+  ['commits.lost', 'commits lost'],
+  ['commits.unreplicated', 'commits not yet replicated'],
+  ['commits.phantom', 'committed, never acknowledged'],
+  ['outage.write.ongoing', 'writes down at the end, for'],
+  ['outage.read.ongoing', 'reads down at the end, for'],
+  [DERIVED.writeDowntime, 'write downtime, worst group'],
+  [DERIVED.readDowntime, 'read downtime, worst group'],
+  ['reads.stale_fraction', 'share of stale reads'],
+  [DERIVED.poolWaiting, 'clients waiting for the pool'],
+  [DERIVED.poolWait, 'pool wait, p99'],
+  ['latency.read.p99', 'read latency, p99'],
+  ['latency.write.p99', 'write latency, p99'],
+]);
+
+/** Returns a short label that is clear without the rows above the figure. */
+export function labelAlone({ alone, metric, label }: Figure): string {
+  return alone ?? LABELS_ALONE.get(metric) ?? label.trim();
+}
 
 /** The rows of the table that compares storage architectures. */
 const STORAGE_FIGURES: readonly Figure[] = [
@@ -144,30 +204,91 @@ export function storageFiguresOf(runs: readonly RunResult[]): readonly Figure[] 
  * values, the commonest errors, and every metric that a check or claim names.
  */
 export function figuresOf(runs: readonly RunResult[]): Figure[] {
-  const asked = askedMetrics(runs);
+  const asked = askedMetrics(runs, (metric) => repeatedRow(metric, runs) ?? metric);
+  const hasPeriods = runs.some(({ periods }) => periods);
   const hasPromotions = runs.some(({ metrics }) => metrics['promotions.count']);
   const key = KEY_FIGURES.flatMap((each): Figure[] => {
     const isAsked = asked.has(each.metric);
     const isTopic = isAsked || (hasPromotions && each.metric === 'split_brain.duration');
     const short = each.short ?? (isAsked ? each.metric : null);
     const own: Figure = isTopic ? { ...each, short, shown: 'always' } : each;
+    if (hasPeriods && BY_PERIOD.has(each.metric)) return byPeriod(own);
     return each.metric === 'errors' ? [own, ...commonestErrors(runs, asked)] : [own];
   });
-  const others = [...asked]
+  const others = [...asked.keys()]
     .filter((metric) => !key.some((each) => each.metric === metric))
     .slice(0, MOST_ASKED)
-    .map((metric) => figure(metric, metric, metric, 'always'));
+    .map((metric) => figure(labelOfMetric(metric), metric, metric, 'always'));
   const isShown = ({ metric, shown }: Figure) =>
     runs.some((run) => {
       const operation = WORST_GROUPS.get(metric);
       const value = run.metrics[metric] ?? null;
       if (operation) return value !== run.metrics[`outage.${operation}`] && value !== null;
+      if (metric === DERIVED.busiest) return value !== null && value >= IDLE;
       return value !== null && (shown === 'always' || value !== 0);
     });
   // The worst group's row needs the row of all clients above it, even if that is 0.
   const explains = ({ metric }: Figure) =>
     key.some((each) => `outage.${WORST_GROUPS.get(each.metric)}` === metric && isShown(each));
-  return [...key, ...others].filter((each) => isShown(each) || explains(each));
+  return [...key, ...others]
+    .filter((each) => isShown(each) || explains(each))
+    .map((each) => (asked.has(each.metric) ? { ...each, asked: asked.get(each.metric)! } : each));
+}
+
+/** Returns the rows of a figure in normal running, during and after the outage, and overall. */
+function byPeriod(whole: Figure): Figure[] {
+  const { metric, short, shown } = whole;
+  const name = BY_PERIOD.get(metric)!;
+  const part = (period: Period, label: string) => ({
+    ...figure(`  ${label}`, inPeriod(period, metric), null, shown),
+    alone: `${name} ${period} outage`,
+  });
+  const before = figure(`${name}, normal running`, inPeriod('before', metric), `normal ${short}`);
+  return [
+    { ...before, alone: `normal ${name}` },
+    part('during', 'during outage and catch-up'),
+    part('after', 'afterwards'),
+    { ...whole, label: `${name}, whole run`, alone: `${name}, whole run` },
+  ];
+}
+
+/** Rewrites of a metric's name to the key figure that may have the same value. */
+const RELATED: readonly (readonly [RegExp, string])[] = [
+  [/^(?:clients|transactions)\.[^.]+\./, ''],
+  [/^(?:(?:clients|transactions)\.[^.]+\.)?latency\.(p50|p99)$/, 'latency.write.$1'],
+  [/^(?:(?:clients|transactions)\.[^.]+\.)?latency\.(p50|p99)$/, 'latency.read.$1'],
+  [/^throughput\.(read|write)$/, 'throughput.tps'],
+  [/^(failover\.\w+)\.\w+$/, '$1.mean'],
+  [/\.worst_group$/, ''],
+  [/^.*\boutage\.write(\.worst_group)?$/, DERIVED.writeDowntime],
+  [/^.*\boutage\.read(\.worst_group)?$/, DERIVED.readDowntime],
+  [/^servers\.[^.]+\.cpu\.utilization$/, DERIVED.cpu],
+  [/^servers\.[^.]+\.disk\.utilization$/, DERIVED.disk],
+  [/^servers\.[^.]+\.replication\.replay_lag\.max$/, DERIVED.lag],
+  [/^servers\.[^.]+\.conflicts\.\w+$/, DERIVED.conflicts],
+  [/^subscriptions\.[^.]+\.lag\.max$/, DERIVED.subscriptionLag],
+];
+
+/** Returns the key figure that measures the same as `metric` and equals it in every run, if any. */
+function repeatedRow(metric: string, runs: readonly RunResult[]): string | undefined {
+  const isKey = (name: string) =>
+    /^errors\.\w{5}$/.test(name) || KEY_FIGURES.some((each) => each.metric === name);
+  const isEqual = (name: string) =>
+    runs.every(({ metrics }) => (metrics[name] ?? null) === (metrics[metric] ?? null));
+  const related = RELATED.map(([pattern, key]) => metric.replace(pattern, key));
+  return [metric, ...related].find((name) => isKey(name) && isEqual(name));
+}
+
+/** Returns words for a storage figure or the errors of a SQLSTATE, and otherwise the name. */
+function labelOfMetric(metric: string): string {
+  const [, scope, sqlstate] = /^(?:\w+\.([^.]+)\.)?errors\.([0-9A-Z]{5})$/.exec(metric) ?? [];
+  if (sqlstate) return `${scope ?? 'errors'}: ${conditionText(sqlstate)}`;
+  return STORAGE_FIGURES.find((each) => each.metric === metric)?.label ?? metric;
+}
+
+function conditionText(sqlstate: string): string {
+  const words = CONDITIONS[sqlstate] ?? conditionName(sqlstate).replaceAll('_', ' ');
+  return words === sqlstate ? `SQLSTATE ${sqlstate}` : `${words} (${sqlstate})`;
 }
 
 /** Returns the figures of the layout with one row per run, under their short labels. */
@@ -175,7 +296,7 @@ export function narrowFigures(figures: readonly Figure[]): Figure[] {
   return figures.flatMap((each) => (each.short === null ? [] : [{ ...each, label: each.short }]));
 }
 
-function commonestErrors(runs: readonly RunResult[], asked: ReadonlySet<string>): Figure[] {
+function commonestErrors(runs: readonly RunResult[], asked: ReadonlyMap<string, Asked>): Figure[] {
   const counts = new Map<string, number>();
   for (const { metrics } of runs) {
     for (const { name, value } of read(metrics).all('errors.<sqlstate>')) {
@@ -184,22 +305,31 @@ function commonestErrors(runs: readonly RunResult[], asked: ReadonlySet<string>)
   }
   const commonest = [...counts].sort(([, a], [, b]) => b - a).slice(0, MOST_ERRORS);
   return commonest.map(([metric]) => {
-    const condition = conditionName(metric.slice('errors.'.length));
+    const condition = conditionText(metric.slice('errors.'.length));
     const short = asked.has(metric) ? metric : null;
-    return figure(`  ${shorten(condition, LONGEST_CONDITION)}`, metric, short);
+    return { ...figure(`  ${condition}`, metric, short), alone: labelOfMetric(metric) };
   });
 }
 
-/** Returns the metrics that the runs' preconditions, checks and claims name. */
-function askedMetrics(runs: readonly RunResult[]): Set<string> {
-  const comparisons = runs.flatMap((run) => [
-    ...run.observe,
-    ...checksOf(run),
-    ...run.claims.flatMap((claim) => claim.expect),
-  ]);
-  const names = [...new Set(comparisons.map(({ text }) => text))].flatMap((text) => {
-    const parsed = parseComparison(text);
-    return parsed.ok ? metricsOf(parsed.comparison).map(({ name }) => name) : [];
-  });
-  return new Set(names.map((name) => splitReference(name).metric));
+/** Returns the rows of the metrics that checks, preconditions and claims name, in that order. */
+function askedMetrics(
+  runs: readonly RunResult[],
+  rowOf = (metric: string) => metric,
+): Map<string, Asked> {
+  const comparisons: Record<Asked, (run: RunResult) => ComparisonResult[]> = {
+    failed: failedChecksOf,
+    checked: checksOf,
+    named: ({ observe, claims }) => [...observe, ...claims.flatMap((claim) => claim.expect)],
+  };
+  const asked = new Map<string, Asked>();
+  for (const kind of ASKED) {
+    for (const text of new Set(runs.flatMap(comparisons[kind]).map((each) => each.text))) {
+      const parsed = parseComparison(text);
+      for (const { name } of parsed.ok ? metricsOf(parsed.comparison) : []) {
+        const row = rowOf(splitReference(name).metric);
+        if (!asked.has(row)) asked.set(row, kind);
+      }
+    }
+  }
+  return asked;
 }

@@ -9,12 +9,15 @@ import { formatValue, unitOf } from './units.ts';
 /** With more runs, the terminal shows those that missed the target first. */
 const MOST_RUNS = 10;
 
-export function precisionLines(runs: readonly RunResult[], style: Style): string[] {
+export function precisionLines(
+  runs: readonly RunResult[],
+  style: Style,
+  most = MOST_RUNS,
+): string[] {
   const all = runs.filter(({ precision }) => precision !== undefined);
   if (all.length === 0) return [];
   const isReached = ({ precision }: RunResult) => Number(precision!.status === 'reached');
-  const ordered =
-    all.length > MOST_RUNS ? all.toSorted((a, b) => isReached(a) - isReached(b)) : all;
+  const ordered = all.length > most ? all.toSorted((a, b) => isReached(a) - isReached(b)) : all;
   const hasSeeds = new Set(all.map(({ variant }) => variant)).size < all.length;
   const indented = (text: string, by: string) =>
     wrap(text, style.width - by.length, 2).map((line) => by + line);
@@ -22,7 +25,7 @@ export function precisionLines(runs: readonly RunResult[], style: Style): string
     style.strong(`Precision ±${formatPercent(all[0]!.precision!.target, 2)}, 95% confidence`),
   ];
   const noted = new Set<string>();
-  for (const { variant, seed, precision } of ordered.slice(0, MOST_RUNS)) {
+  for (const { variant, seed, precision } of ordered.slice(0, most)) {
     const { intervals, status, notes } = precision!;
     const name = hasSeeds ? `${variant}, seed ${seed}` : variant;
     lines.push(...indented(`${name}: ${outcomeText(precision!)}`, '  '));
@@ -30,7 +33,7 @@ export function precisionLines(runs: readonly RunResult[], style: Style): string
       lines.push(...table([[], ...intervals.map(rowOf)], style, 4).slice(1));
     if (status !== 'not steady') for (const note of notes) noted.add(note);
   }
-  if (all.length > MOST_RUNS) {
+  if (all.length > most) {
     const reached = all.filter(isReached).length;
     lines.push(`  reached in ${reached} of ${all.length} runs; --json lists them all`);
   }

@@ -47,16 +47,16 @@ export function rangeLines(runs: readonly RunResult[], style: Style): string[] {
 }
 
 /** Returns a sentence that starts with `lead` for each of the first variants that have ranges. */
-export function figureNotes(runs: readonly Ranged[], lead: string): string[] {
+export function figureNotes(runs: readonly Ranged[], lead: string, most = MOST_VARIANTS): string[] {
   const names = namesOf(runs);
   const notes = [...names].flatMap(([variant, name]) => {
     const { ranges } = runs.find((each) => each.variant === variant)!;
     if (!ranges?.figures.length) return [];
     return `${lead}${names.size > 1 ? ` (${name})` : ''}: ${figuresText(ranges.figures)}.`;
   });
-  if (notes.length <= MOST_VARIANTS + 1) return notes;
-  const rest = counted(notes.length - MOST_VARIANTS, 'more variant');
-  return [...notes.slice(0, MOST_VARIANTS), `The JSON has the ranges of ${rest}.`];
+  if (notes.length <= most + 1) return notes;
+  const rest = counted(notes.length - most, 'more variant');
+  return [...notes.slice(0, most), `The JSON has the ranges of ${rest}.`];
 }
 
 /** Lists figures with their ranges, and then those whose error no measurement gives. */

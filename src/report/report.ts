@@ -32,6 +32,8 @@ export interface Report {
     warmupSeconds: number;
   };
   runs: RunResult[];
+  /** The name that people see for the variant `base`. */
+  baseName?: string | undefined;
   internalErrors?: readonly StoppedVariant[];
   /** Set by `compare`: each variant is the base of a different scenario. */
   comparesScenarios?: true;

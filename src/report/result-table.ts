@@ -1,22 +1,27 @@
 /** The content of the results table, which the text and HTML reports lay out. */
 
+import { isDisrupted, withoutOrdinaryGaps, worstGroup } from '../measure/outages/downtime.ts';
 import { highestOf, type Match, read, totalOf } from '../measure/reading.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Estimate } from '../measure/statistics/estimates.ts';
 import { summarize } from '../measure/statistics/summary.ts';
 import { busiestResource } from '../measure/utilization/busiest.ts';
 import { poolLoads } from '../measure/utilization/pool-load.ts';
-import { withoutOrdinaryGaps, worstGroup } from './downtime.ts';
 import { withOrigin } from './estimation.ts';
 import {
+  BY_PERIOD,
   DERIVED,
   type Figure,
   figuresOf,
+  inPeriod,
+  PERIODS,
+  periodOf,
   storageFiguresOf,
   unitOfFigure,
   WORST_GROUPS,
 } from './figures.ts';
 import { formatValue } from './units.ts';
+import { firstOfEach } from './verdicts.ts';
 
 /** One run, or one variant over all seeds. */
 export interface Column {
@@ -45,30 +50,73 @@ export function resultTables(
   given: readonly RunResult[],
   summary?: readonly VariantSummary[],
 ): ResultTable[] {
-  const runs = given.map((run) => {
-    if (!WITH_DERIVED.has(run)) WITH_DERIVED.set(run, withDerived(run));
-    return WITH_DERIVED.get(run)!;
-  });
+  const runs = given.map(cachedWithDerived);
   const tablesOf = (figures: readonly Figure[]): ResultTable[] =>
     summary
       ? overSeeds(runs, figures, summary)
       : [{ title: null, figures, columns: runs.map(columnOfRun) }];
   const storage = storageFiguresOf(runs);
-  const isElsewhere = ({ label, metric }: Figure) =>
-    label === metric && storage.some((each) => each.metric === metric);
+  const isElsewhere = ({ metric }: Figure) =>
+    metric.startsWith('storage.') && storage.some((each) => each.metric === metric);
   const tables = tablesOf(figuresOf(runs).filter((each) => !isElsewhere(each)));
   if (storage.length > 0) tables.push({ ...tablesOf(storage)[0]!, title: 'storage compared' });
   return tables.filter((table) => table.figures.length > 0);
+}
+
+/** Returns one table with all figures, as means if there is a summary. It may have no figures. */
+export function mainResultTable(
+  given: readonly RunResult[],
+  summary?: readonly VariantSummary[],
+): ResultTable {
+  const runs = given.map(cachedWithDerived);
+  const figures = figuresOf(runs);
+  if (summary) return overSeeds(runs, figures, summary)[0]!;
+  return { title: null, figures, columns: firstOfEach(runs).map(columnOfRun) };
+}
+
+function cachedWithDerived(run: RunResult): RunResult {
+  if (!WITH_DERIVED.has(run)) WITH_DERIVED.set(run, withDerived(run));
+  return WITH_DERIVED.get(run)!;
+}
+
+/** Returns the figures of each period. A run without downtime is all normal running. */
+function periodFigures({ periods, metrics }: RunResult): Record<string, number | null> {
+  const parts = periods ?? { before: { metrics }, during: null, after: null };
+  const entries = PERIODS.flatMap((period) =>
+    [...BY_PERIOD.keys()].map((name) => [
+      inPeriod(period, name),
+      parts[period]?.metrics[name] ?? null,
+    ]),
+  );
+  return Object.fromEntries(entries);
+}
+
+/**
+ * Returns each standby's highest replay lag. A server lags by as long as it is down, which says
+ * nothing about replication, so such a server counts only with the samples in which it ran.
+ */
+function replayLags(run: RunResult): Match[] {
+  const { metrics, outages, series } = run;
+  return read(metrics)
+    .all('servers.<server>.replication.replay_lag.max')
+    .flatMap((lag) => {
+      const { subject } = lag;
+      if (outages.some(({ from, to }) => from === subject && to !== from)) return [];
+      const samples = series[`servers.${subject}.replication.replay_lag`]?.v ?? [];
+      const isPromoted = outages.some(({ to }) => to === subject);
+      if (!isDisrupted(run) || isPromoted || !samples.includes(null)) return [lag];
+      const running = samples.filter((value) => value !== null);
+      return running.length === 0
+        ? []
+        : [{ ...lag, value: Math.min(lag.value, Math.max(...running)) }];
+    });
 }
 
 /** Adds the `DERIVED` metrics, and counts stalled transactions in the latencies. */
 function withDerived(run: RunResult): RunResult {
   const { metrics } = run;
   const all = read(metrics);
-  // A replaced primary lags by as long as it is down, which says nothing about replication.
-  const lags = all
-    .all('servers.<server>.replication.replay_lag.max')
-    .filter(({ subject }) => !run.outages.some(({ from, to }) => from === subject && to !== from));
+  const lags = replayLags(run);
   const sum = (matches: Match[]) => (matches.length === 0 ? null : totalOf(matches));
   const conflicts = sum(all.all('servers.<server>.conflicts.<reason>'));
   // There can be no recovery conflict unless a standby served reads.
@@ -100,7 +148,7 @@ function withDerived(run: RunResult): RunResult {
   };
   return {
     ...run,
-    metrics: { ...metrics, ...run.withUnfinished, ...gaps, ...derived },
+    metrics: { ...metrics, ...run.withUnfinished, ...gaps, ...derived, ...periodFigures(run) },
   };
 }
 
@@ -139,7 +187,9 @@ function withWorstGroup(runs: readonly RunResult[], operation: 'read' | 'write',
 }
 
 /** Whether the value would have been higher had the run lasted to the end of its outage. */
-function isLowerBound({ metrics, withUnfinished }: RunResult, metric: string): boolean {
+function isLowerBound({ metrics, withUnfinished, periods }: RunResult, metric: string): boolean {
+  const { period } = periodOf(metric);
+  if (period) return unitOfFigure(metric) === 'seconds' && Boolean(periods?.[period]?.unfinished);
   if (withUnfinished?.[metric] !== undefined) return true;
   const [, kind] = /^(?:latency|outage)\.(read|write)(?:\.p\d+)?$/.exec(metric) ?? [];
   return kind !== undefined && read(metrics).exceeds(`outage.${kind}.ongoing`);

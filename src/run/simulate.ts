@@ -7,6 +7,7 @@ import { type Nanoseconds, type Note, SECOND, toSeconds } from '../kernel/index.
 import type { AlertRule, GaugeReader } from '../measure/alerts.ts';
 import { OperationHistory } from '../measure/history/history.ts';
 import { Measures } from '../measure/measures.ts';
+import { downtimesOf } from '../measure/outages/downtime.ts';
 import { stillDownWarnings } from '../measure/outages/still-down.ts';
 import { metricsFrom } from '../measure/reading.ts';
 import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
@@ -122,6 +123,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
   const alerts = scenario.alerts.map(ruleOf);
   const measures = new Measures(observed, scenario.invariants, history, alerts);
   options.onGauges?.(() => measures.gauges());
+  const aroundOutage = measures.measurePeriods();
   const rule = mayStop ? new StoppingRule(world, capped, targets, target!) : null;
   const driver = new Driver(sim, measures, options.onProgress);
   driver.onSample = options.onSample;
@@ -134,6 +136,9 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
   const expect = run.expect.map((each) => judge(each, metrics));
   const record = metricsFrom(metrics);
   const stillDown = stillDownWarnings(record, measured.outages);
+  const periods = aroundOutage?.periods(
+    downtimesOf({ metrics: record, outages: measured.outages }),
+  );
   const raised = stillDown.length > 0 ? measured.withUnfinished : new Map<string, number>();
   const slo = scenario.slo.map((each) => judge(each, metrics, raised));
   const writeBack = transients.writeBack();
@@ -186,6 +191,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     ...(measured.marks.length > 0 ? { marks: measured.marks } : {}),
     ...(measured.statements.length > 0 ? { statements: measured.statements } : {}),
     outages: measured.outages,
+    ...(periods ? { periods } : {}),
     losses: measured.losses,
     lawsBroken: measured.lawsBroken,
     ...(options.history && history ? { history } : {}),

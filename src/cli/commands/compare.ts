@@ -4,6 +4,7 @@ import { formatSeconds } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/statistics/summary.ts';
 import type { Report } from '../../report/report.ts';
+import { problemText } from '../../scenario/problem.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { type ExportOptions, exportProblem } from '../exports.ts';
 import type { Io } from '../io.ts';
@@ -18,11 +19,12 @@ import {
   type RunOptions,
   refuse,
   warn,
+  warnedFirst,
 } from './run.ts';
 
 export type CompareOptions = Pick<
   RunOptions,
-  'set' | 'seed' | 'seeds' | 'jobs' | 'json' | 'html' | 'bill' | 'quiet' | 'precision'
+  'set' | 'seed' | 'seeds' | 'jobs' | 'json' | 'html' | 'bill' | 'quiet' | 'verbose' | 'precision'
 > &
   ExportOptions;
 
@@ -83,6 +85,7 @@ export async function compareCommand(
     comparesScenarios: true,
     warmupsDiffer: new Set(scenarios.map(({ warmupSeconds }) => warmupSeconds)).size > 1,
     causes,
+    warned: scenarios.flatMap((each) => warnedFirst(each, options)).map(problemText),
     command: pageCommand('compare', files, options),
     configurations: new Map(
       plans.flatMap(({ scenario, tasks }) => {

@@ -9,8 +9,10 @@ import { collisionOf, obstacleTo, writeWhole } from '../../platform/output-files
 import { withPriceWarning } from '../../report/bill.ts';
 import { renderJson } from '../../report/json.ts';
 import type { Report, StoppedVariant } from '../../report/report.ts';
+import { renderBrief } from '../../report/terminal/brief.ts';
 import { renderText } from '../../report/terminal/text.ts';
 import { firstOfEach } from '../../report/verdicts.ts';
+import { earlyWarnings } from '../../report/warnings.ts';
 import { formatProblem, type Problem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import type { LoadedScenario, Source } from '../../workers/model.ts';
@@ -50,6 +52,7 @@ export interface RunOptions extends ExportOptions {
   bill?: boolean;
   fast?: boolean;
   quiet?: boolean;
+  verbose?: boolean;
 }
 
 /** Every run's result stays in memory, at 100 kB or more each. */
@@ -163,7 +166,8 @@ export async function play(plan: Plan, file: string, options: RunOptions, io: Io
   const { scenario } = plan;
   const sharesSeed = options.seed !== undefined || options.seeds !== undefined;
   const tasks = withReferencedTasks(scenario.runs, plan.tasks, sharesSeed);
-  if (!options.quiet) for (const each of scenario.warnings) warn(io, formatProblem(each));
+  if (!options.quiet)
+    for (const each of warnedFirst(scenario, options)) warn(io, formatProblem(each));
   const executed = await execute({ ...plan, tasks }, options, io);
   if (io.interrupted.aborted) return { status: EXIT.interrupted };
   const stopped = new Map<string, StoppedVariant>();
@@ -188,6 +192,14 @@ export async function play(plan: Plan, file: string, options: RunOptions, io: Io
     .map((result) => withImportWarning(plan.source.text, result));
   if (runs.length === 0) return { status: stopped.size > 0 ? EXIT.programFault : EXIT.badInput };
   return { runs, isPartial: refusals.length > 0, internalErrors: [...stopped.values()] };
+}
+
+/** Returns the warnings to print before the runs. The short report ranks and counts the others. */
+export function warnedFirst(
+  { warnings }: LoadedScenario,
+  options: RunOptions,
+): LoadedScenario['warnings'] {
+  return options.verbose || printedFormats(options).length > 0 ? warnings : earlyWarnings(warnings);
 }
 
 type Choice = { ok: true; runs: number[] } | { ok: false; message: string };
@@ -269,7 +281,8 @@ async function reportOf(
     version: io.version,
     scenario: { name, ...words, durationSeconds, warmupSeconds },
     runs,
-    warned: scenario.warnings.map(problemText),
+    baseName: scenario.runs[0]?.run?.name,
+    warned: warnedFirst(scenario, options).map(problemText),
     ...(hasSeeds ? { summary: await interruptibly(() => summarize(runs)) } : {}),
   };
 }
@@ -295,7 +308,8 @@ export async function publish(
   const report = { showsBill, ...withPriceWarning(given) };
   if (json === '-') io.stdout.write(renderJson(report));
   const showsText = !quiet && printedFormats(options).length === 0;
-  if (showsText) io.stdout.write(renderText(report, styleFor(io.stdout, io.env)));
+  const render = options.verbose ? renderText : renderBrief;
+  if (showsText) io.stdout.write(render(report, styleFor(io.stdout, io.env)));
   const failures = [
     json && json !== '-' ? writeWhole(json, renderJson(report)) : null,
     html ? writeWhole(html, await page(report)) : null,

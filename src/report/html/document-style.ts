@@ -4,7 +4,8 @@ body { max-width: 72rem; margin: 2.2rem auto; padding: 0 1rem; overflow-wrap: br
 header .facts { margin: .3rem 0 0; }
 .answer { margin: 1.2rem 0 .8rem; padding: .9rem 1.2rem; background: var(--panel);
   border-left: 4px solid var(--standing, var(--accent)); border-radius: var(--radius); }
-.answer.held { --standing: var(--good); } .answer.failed { --standing: var(--bad); }
+.answer.held { --standing: var(--good); }
+.answer.failed, .answer.harmed { --standing: var(--bad); }
 .answer.inconclusive { --standing: var(--doubtful); }
 .answer p { margin: 0; font-size: 1.12rem; } .answer b { font-weight: 600; }
 .answer p.why { margin-top: .4rem; font-size: .9rem; }

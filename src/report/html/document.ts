@@ -1,5 +1,5 @@
 /** The layout that the pages of run, compare, capacity and size share: the answer comes first. */
-import type { Standing } from '../verdicts.ts';
+import type { Mark } from '../verdicts.ts';
 import { DOCUMENT_STYLE } from './document-style.ts';
 import { type Content, html, type Markup } from './markup.ts';
 import { type Assets, renderPage } from './shell.ts';
@@ -11,7 +11,7 @@ export interface Document {
   readonly answer: Content;
   /** Qualifies the answer, in smaller type. */
   readonly caveat: string;
-  readonly standing: Standing;
+  readonly standing: Mark;
   /** Each section's name in the navigation, and its markup. Null sections are skipped. */
   readonly sections: readonly (readonly [name: string, body: Markup | null])[];
   readonly warnings: number;

@@ -25,6 +25,12 @@ export function html(template: TemplateStringsArray, ...contents: Content[]): Ma
   return new Markup(String.raw({ raw: template }, ...contents.map(textOf)));
 }
 
+/** Returns the text of inline markup, without its tags. */
+export function plainText({ text }: Markup): string {
+  const characters = new Map(Object.entries(ENTITIES).map(([plain, entity]) => [entity, plain]));
+  return text.replace(/<[^>]*>|&#?\w+;/g, (found) => characters.get(found) ?? '');
+}
+
 function textOf(content: Content): string {
   if (content === null) return '';
   if (content instanceof Markup) return content.text;

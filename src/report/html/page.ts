@@ -1,18 +1,19 @@
 /** Renders the report of `run` or `compare` as a self-contained HTML page. */
 
+import { answer, originNotes } from '../answer/answer.ts';
 import { reportCharts } from '../charts/sections.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
+import { matchNotes } from '../match.ts';
+import { withBaseName } from '../names.ts';
 import { poolNotes } from '../pool-notes.ts';
 import { rangeNotes } from '../ranges.ts';
 import { internalErrorNotes, type Report } from '../report.ts';
-import { resultTables } from '../result-table.ts';
-import { backlogLines, deadlockLines } from '../terminal/backlog.ts';
-import { runWarnings } from '../terminal/events.ts';
-import { plainStyle } from '../terminal/style.ts';
+import { mainResultTable, resultTables } from '../result-table.ts';
+import { backlogNotes, deadlockNotes } from '../terminal/backlog.ts';
 import { TOPOLOGY_CSS } from '../topology/style.ts';
-import { firstOfEach, standingOf } from '../verdicts.ts';
-import { answer, caveatOf } from './answer.ts';
+import { firstOfEach, markOf } from '../verdicts.ts';
+import { runWarnings, selectWarnings } from '../warnings.ts';
 import { bills } from './bill.ts';
 import { checks } from './checks.ts';
 import { type Document, renderDocument, warningSection } from './document.ts';
@@ -28,20 +29,21 @@ import { statements } from './statements.ts';
 import { topologies } from './topologies.ts';
 import { waits } from './waits.ts';
 
-export function renderHtml(report: Report, assets?: Assets): string {
+export function renderHtml(given: Report, assets?: Assets): string {
+  const report = withBaseName(given);
   const { scenario, runs, summary, version, command } = report;
   const shown = shownOf(runs);
   const first = shown.map(({ run }) => run);
   const tables = resultTables(summary ? runs : first, summary);
   const title = scenario.title ?? scenario.name;
   const warnings = warningsOf(report);
-  const main = tables.find((each) => each.title === null);
+  const main = mainResultTable(runs, summary);
   const document: Document = {
     title,
     facts: factsOf(report),
-    answer: answer(report, shown, main),
-    caveat: caveatOf(report, shown),
-    standing: standingOf(runs),
+    answer: answer(report, main),
+    caveat: [...matchNotes(runs), ...originNotes(report)].join(' '),
+    standing: markOf(runs),
     sections: [
       ['Topology', topologies(shown, report)],
       ['Results', html`${figures(shown, tables)}${estimation(first)}${notes(report)}`],
@@ -88,13 +90,14 @@ function lesson({ scenario }: Report): Markup | null {
 function warningsOf(report: Report): string[] {
   const { runs, warned = [] } = report;
   const first = firstOfEach(runs);
-  const unwrapped = { ...plainStyle(), width: Number.POSITIVE_INFINITY };
-  const overloads = [...backlogLines(first, unwrapped), ...deadlockLines(first, unwrapped)];
+  const { shown, rest } = selectWarnings(runWarnings(runs, warned));
   return [
     ...internalErrorNotes(report),
+    ...shown.map(({ text }) => text),
     ...new Set(warned),
-    ...runWarnings(runs, warned),
-    ...overloads.map((line) => line.trim()),
+    ...backlogNotes(first),
+    ...deadlockNotes(first),
     ...poolNotes(first),
+    ...rest.map(({ text }) => text),
   ];
 }

@@ -1,6 +1,7 @@
 import type { RunResult } from '../../measure/result.ts';
+import { harmText } from '../harm.ts';
 import { pointNames } from '../terminal/tables.ts';
-import { SIGNS, type Standing, standingOf } from '../verdicts.ts';
+import { type Mark, markOf, SIGNS } from '../verdicts.ts';
 import { html, type Markup } from './markup.ts';
 import { SERIES } from './shared-style.ts';
 
@@ -31,16 +32,21 @@ export function shownOf(all: readonly RunResult[]): Shown[] {
   });
 }
 
-/** Returns at most `most` variants in their order, preferring the first and those that fail. */
-export function detailed(shown: readonly Shown[], most = MOST_DETAILED): Shown[] {
+/** Returns at most `most` variants in their order, preferring the first, failures and harm. */
+export function detailed<Variant extends Pick<Shown, 'runs'>>(
+  shown: readonly Variant[],
+  most = MOST_DETAILED,
+): Variant[] {
   const telling = shown.filter(
     ({ runs }, i) => i === 0 || runs.some(({ verdict }) => verdict !== 'held'),
   );
-  const chosen = new Set([...new Set([...telling, ...shown])].slice(0, most));
+  const harmed = shown.length > most ? shown.filter(({ runs }) => markOf(runs) === 'harmed') : [];
+  const chosen = new Set([...new Set([...telling, ...harmed, ...shown])].slice(0, most));
   return shown.filter((each) => chosen.has(each));
 }
 
-const CLASSES: Record<Standing, string> = {
+const CLASSES: Record<Mark, string> = {
+  harmed: 'bad',
   held: 'good',
   failed: 'bad',
   inconclusive: 'doubtful',
@@ -49,8 +55,8 @@ const CLASSES: Record<Standing, string> = {
 
 /** Renders the sign of a variant's verdict over the given runs. */
 export function sign(runs: readonly RunResult[]): Markup {
-  const standing = standingOf(runs);
-  const title = standing === 'held' ? 'passed' : standing;
+  const standing = markOf(runs);
+  const title = standing === 'held' ? 'passed' : standing === 'harmed' ? harmText(runs) : standing;
   return html`<span class="${CLASSES[standing]}" title="${title}">${SIGNS[standing]}</span>`;
 }
 

@@ -1,9 +1,9 @@
+import { isDisrupted } from '../../measure/outages/downtime.ts';
 import { type Metrics, type Reading, read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { busyShares } from '../../measure/utilization/busy-time.ts';
-import { isDisrupted } from '../downtime.ts';
 import { formatValue } from '../units.ts';
-import { type Style, wrap } from './style.ts';
+import { paragraph, type Style } from './style.ts';
 
 /** A median latency above this multiple of the service time is mostly queueing. */
 const TIMES_ITS_SERVICE = 10;
@@ -16,17 +16,20 @@ const FEW_QUEUED = 0.25;
  * Warns about overloaded client groups and names their main wait event. Their queue grows
  * throughout the run, so their latency reflects the run's length, not the servers' speed.
  */
-export function backlogLines(runs: readonly RunResult[], style: Style): string[] {
+export function backlogNotes(runs: readonly RunResult[]): string[] {
   return runs.flatMap((run) =>
     read(run.metrics)
       .subjects('clients.<clients>.latency.p50')
       .flatMap((group) => {
         const overload = overloadText(run, read(run.metrics, `clients.${group}`));
         if (overload === null) return [];
-        const text = `${runs.length > 1 ? `${run.variant}, ` : ''}${group}: ${overload}`;
-        return wrap(text, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`));
+        return `${runs.length > 1 ? `${run.variant}, ` : ''}${group}: ${overload}`;
       }),
   );
+}
+
+export function backlogLines(runs: readonly RunResult[], style: Style): string[] {
+  return backlogNotes(runs).flatMap((note) => paragraph(note, style, style.doubtful));
 }
 
 /** Describes a group's overload, lasting or at the peak of a varying load; null if it has none. */
@@ -63,18 +66,22 @@ const MUCH_IN_LOCKS = 0.2;
  * sessions that queue behind it make the next one more likely, so a few errors can hide a large
  * slowdown. On PostgreSQL 15.18, 240 two-product orders per second with 7 ms commits fell to 27.
  */
-export function deadlockLines(runs: readonly RunResult[], style: Style): string[] {
+export function deadlockNotes(runs: readonly RunResult[]): string[] {
   return runs.flatMap(({ variant, metrics }) => {
     const deadlocks = read(metrics).amount('errors.40P01');
     const share = read(metrics).total('waits.Lock.{transactionid,tuple}');
     if (deadlocks === 0 || share < MUCH_IN_LOCKS) return [];
-    const text =
+    return (
       `${runs.length > 1 ? `${variant}: ` : ''}${deadlocks} deadlocks, each detected only ` +
       'after deadlock_timeout while other sessions queue for the same rows. Backends spent ' +
       `${formatValue(share, 'fraction')} of their time waiting for row locks. Lock rows in a ` +
-      'consistent order, such as by primary key';
-    return wrap(text, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`));
+      'consistent order, such as by primary key'
+    );
   });
+}
+
+export function deadlockLines(runs: readonly RunResult[], style: Style): string[] {
+  return deadlockNotes(runs).flatMap((note) => paragraph(note, style, style.doubtful));
 }
 
 /** Whether the median latency is higher than an outage or slow transactions can explain. */

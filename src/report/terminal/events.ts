@@ -1,13 +1,13 @@
 import { formatCount, formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
+import { downtimesOf } from '../../measure/outages/downtime.ts';
 import { read } from '../../measure/reading.ts';
 import type { RunEvent, RunResult } from '../../measure/result.ts';
-import { codedWarnings, type Warning } from '../../measure/warnings.ts';
-import { listed } from '../../scenario/problem.ts';
 import { longestOf } from '../lengths.ts';
 import { formatValue } from '../units.ts';
+import { runWarnings } from '../warnings.ts';
 import { marks, scale, sparkline } from './plot.ts';
-import { type Style, shorten, wrap } from './style.ts';
-import { pointNames, shortNames } from './tables.ts';
+import { paragraph, type Style, shorten, wrap } from './style.ts';
+import { pointNames } from './tables.ts';
 
 const THROUGHPUT = 'throughput.tps';
 const OFFERED = 'offered.tps';
@@ -16,6 +16,8 @@ const MOST_PLOTS = 12;
 const MOST_EVENTS = 14;
 const MOST_LOSSES = 5;
 const MOST_REPEATED = 3;
+/** Random arrivals almost never leave a gap in which this many transactions were due. */
+const MISSING_IN_A_GAP = 12;
 
 /** Plots throughput over time: one line per run on a shared scale, with fault markers. */
 export function throughputPlot(runs: readonly RunResult[], style: Style): string[] {
@@ -30,12 +32,12 @@ export function throughputPlot(runs: readonly RunResult[], style: Style): string
   const label = Math.min(28, Math.max(...labels.map((name) => name.length)));
   const columns = Math.min(72, style.width - label - 4);
   const burst = peak > top ? ` (peaks of up to ${formatCount(peak)} are clipped)` : '';
-  const title = `transactions per second over time, 0 to ${formatCount(top)}${burst}`;
-  const lines = [style.strong(`  ${title}`)];
+  const title = `transactions per second, 0 to ${formatCount(top)}${burst}`;
+  const lines = paragraph(title, style, style.strong);
   plotted.forEach((run, index) => {
     const name = shorten(names[index]!, label).padEnd(label);
     const own = Math.ceil((columns * run.cost.simulatedSeconds) / durationSeconds);
-    lines.push(`  ${name}  ${sparkline(run.series[THROUGHPUT]!, own, top)}`);
+    lines.push(`  ${name}  ${sparkline(run.series[THROUGHPUT]!, own, top, downPoints(run))}`);
     const offered = run.series[OFFERED];
     if (offered)
       lines.push(style.faint(`  ${OFFERED_LABEL.padEnd(label)}  ${sparkline(offered, own, top)}`));
@@ -52,6 +54,26 @@ export function throughputPlot(runs: readonly RunResult[], style: Style): string
   const legend = under ? '▲ fault starts or ends' : '';
   lines.push(margin + style.faint(`0 s${beside(legend, end, columns - 3)}`));
   return lines;
+}
+
+/**
+ * Returns for each point of the throughput whether it lies in downtime. A run records only its
+ * longest gap, so other gaps count if they are too long to be chance.
+ */
+function downPoints(run: RunResult): boolean[] {
+  const downtimes = downtimesOf(run);
+  if (downtimes.length === 0) return [];
+  const { t, v } = run.series[THROUGHPUT]!;
+  const step = run.cost.simulatedSeconds / t.length;
+  const perPoint = read(run.metrics).amount(THROUGHPUT) * step;
+  return t.map((at, i) => {
+    if (downtimes.some(({ from, until }) => from < at + step && at < until)) return true;
+    if (v[i] !== 0 || run.series[OFFERED]?.v[i] === 0) return false;
+    let [first, last] = [i, i];
+    while (v[first - 1] === 0) first--;
+    while (v[last + 1] === 0) last++;
+    return (last - first + 1) * perPoint >= MISSING_IN_A_GAP;
+  });
 }
 
 /** Right-aligns `end` in `width` columns, and centres `middle` if it fits. */
@@ -176,37 +198,9 @@ export function warningLines(
   style: Style,
   known: readonly string[] = [],
 ): string[] {
-  return runWarnings(runs, known).flatMap((text) =>
+  return runWarnings(runs, known).flatMap(({ text }) =>
     wrap(`warning: ${text}`, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`)),
   );
-}
-
-/** Returns each warning not in `known` once, naming its variants unless it applies to all. */
-export function runWarnings(runs: readonly RunResult[], known: readonly string[]): string[] {
-  const alike = new Map<string, { text: string; first: RunResult; variants: Set<string> }>();
-  const varying = new Set<string>();
-  for (const run of runs) {
-    for (const warning of codedWarnings(run).filter(({ text }) => !known.includes(text))) {
-      const [text, shape] = [warning.text, shapeOf(warning)];
-      if (!alike.has(shape)) alike.set(shape, { text, first: run, variants: new Set() });
-      alike.get(shape)!.variants.add(run.variant);
-      if (alike.get(shape)!.text !== text) varying.add(shape);
-    }
-  }
-  const all = new Set(runs.map((run) => run.variant)).size;
-  return [...alike].map(([shape, { text, first, variants }]) => {
-    const notes = [
-      ...(variants.size === all ? [] : [listed(shortNames([...variants]), 6)]),
-      ...(varying.has(shape) ? [`figures from ${first.variant}, seed ${first.seed}`] : []),
-    ];
-    return notes.length === 0 ? text : `${text} (${notes.join('; ')})`;
-  });
-}
-
-/** Returns a key that is the same for the warnings of one outage, whatever their figures. */
-function shapeOf(warning: Warning): string {
-  if (warning.code !== 'still-down') return warning.text;
-  return [warning.operation, warning.clients, warning.cause, warning.unfinished > 0].join();
 }
 
 function andMore(all: number, shown: number, indent: number): string[] {

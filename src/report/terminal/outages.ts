@@ -1,25 +1,18 @@
 import type { Cause, Causes } from '../../components/outage-causes.ts';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
+import { lengthOf } from '../../measure/outages/downtime.ts';
 import { type Metrics, read } from '../../measure/reading.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
 import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.ts';
 import { formatValue } from '../units.ts';
 import { type Style, wrap } from './style.ts';
 
+export { lengthOf };
+
 const BAR = 24;
 const MOST_WAITS = 8;
 /** Wait events with a smaller share of the busy time are not listed. */
 const LEAST_WAIT = 0.005;
-
-/** Returns the outage length in seconds, or null if it was still ongoing when the run ended. */
-export function lengthOf({ phases }: Outage): number | null {
-  let sum = 0;
-  for (const { seconds } of phases) {
-    if (seconds === null) return null;
-    sum += seconds;
-  }
-  return sum;
-}
 
 /** Returns the phases up to and including the first unfinished one. */
 export function begunPhases({ phases }: Outage): Outage['phases'] {

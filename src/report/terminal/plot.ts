@@ -3,11 +3,27 @@ import type { SeriesPoints } from '../../measure/series/series.ts';
 /** Sparklines use eight block heights, and a dot where there is no sample. */
 const BLOCKS = '▁▂▃▄▅▆▇█';
 
-/** Renders a series as `columns` characters, scaled from 0 to `top`. */
-export function sparkline(points: SeriesPoints, columns: number, top: number): string {
-  return resample(points.v, columns)
-    .map((value) => (value === null ? '·' : block(value, top)))
-    .join('');
+/**
+ * Renders a series as `columns` characters, scaled from 0 to `top`. A column shows its mean and is
+ * never blank, unless it has points that are `down`: then it shows the lowest of those, so that a
+ * short outage stays visible.
+ */
+export function sparkline(
+  { v }: SeriesPoints,
+  columns: number,
+  top: number,
+  down: readonly boolean[] = [],
+): string {
+  return Array.from({ length: columns }, (_, column) => {
+    const from = Math.floor((column * v.length) / columns);
+    const to = Math.max(from + 1, Math.floor(((column + 1) * v.length) / columns));
+    const values = v.slice(from, to).filter((value) => value !== null);
+    if (values.length === 0) return '·';
+    const lows = v.slice(from, to).flatMap((value, i) => (down[from + i] ? (value ?? []) : []));
+    if (lows.includes(0)) return ' ';
+    const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
+    return block(Math.min(mean, ...lows), top);
+  }).join('');
 }
 
 /** Returns the largest value of a series, or 0 if it is empty. */
@@ -48,22 +64,7 @@ export function marks(
 }
 
 function block(value: number, top: number): string {
-  if (value <= 0 || top <= 0) return ' ';
+  if (value <= 0 || top <= 0) return BLOCKS[0]!;
   const level = Math.ceil((value / top) * BLOCKS.length) - 1;
   return BLOCKS[Math.min(BLOCKS.length - 1, level)]!;
-}
-
-/** Resamples to one value per column, taking the minimum so that short outages stay visible. */
-function resample(values: readonly (number | null)[], columns: number): (number | null)[] {
-  const result: (number | null)[] = [];
-  for (let column = 0; column < columns; column++) {
-    const from = Math.floor((column * values.length) / columns);
-    const to = Math.max(from + 1, Math.floor(((column + 1) * values.length) / columns));
-    let least: number | null = null;
-    for (const value of values.slice(from, to)) {
-      if (value !== null && (least === null || value < least)) least = value;
-    }
-    result.push(least);
-  }
-  return result;
 }

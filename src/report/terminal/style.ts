@@ -51,6 +51,11 @@ export function wrap(text: string, width: number, indent = 0): string[] {
   return lines.map((each, index) => (index === 0 ? each : ' '.repeat(indent) + each));
 }
 
+/** Wraps a note with a hanging indent, and paints each line. */
+export function paragraph(text: string, style: Style, paint = same): string[] {
+  return wrap(text, style.width - 2, 4).map((line) => paint(`  ${line}`));
+}
+
 /** Renders a table with a header row. The first column is left-aligned, the rest right-aligned. */
 export function table(rows: readonly (readonly string[])[], style: Style, indent = 2): string[] {
   const widths: number[] = [];

@@ -1,15 +1,18 @@
 import { formatCount, formatNumber, formatSeconds } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
+import { originNotes, shortAnswer } from '../answer/answer.ts';
 import { billHint, billSections } from '../bill.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { estimationSections } from '../estimation.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import { matchLines } from '../match.ts';
+import { withBaseName } from '../names.ts';
 import { poolLines } from '../pool-notes.ts';
 import { precisionLines } from '../precision.ts';
 import { rangeLines } from '../ranges.ts';
 import { internalErrorNotes, type Report } from '../report.ts';
-import { firstOfEach, verdictLines } from '../verdicts.ts';
+import { mainResultTable, type ResultTable } from '../result-table.ts';
+import { firstOfEach } from '../verdicts.ts';
 import { backlogLines, deadlockLines } from './backlog.ts';
 import {
   claimLines,
@@ -21,19 +24,18 @@ import {
 } from './events.ts';
 import { type Style, wrap } from './style.ts';
 import { figureTable, summaryTable } from './tables.ts';
+import { variantLines } from './variants.ts';
 
 const MOST_STORIES = 3;
 
-/** Renders the terminal report, with a blank line between sections. */
+/** Renders the full terminal report, which `--verbose` prints. */
 export function renderText(given: Report, style: Style): string {
-  const report = withEscapedControls(given);
+  const report = withEscapedControls(withBaseName(given));
   const { runs } = report;
   if (runs.length === 0) return 'no runs\n';
   const first = firstOfEach(runs);
-  const sections = [
-    [...header(report, style), ...matchLines(runs, style)],
-    verdictLines(runs, style),
-    internalErrorNotes(report).flatMap((note) => wrap(note, style.width).map(style.doubtful)),
+  return joinSections([
+    ...openingSections(report, mainResultTable(runs, report.summary), style, true),
     report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),
     ...estimationSections(first, style),
     ...(report.showsBill ? billSections(first, style) : [billHint(first, style)]),
@@ -45,7 +47,31 @@ export function renderText(given: Report, style: Style): string {
     ...storiesOf(first, style),
     sampleLines(runs, style),
     footer(report, style),
+  ]);
+}
+
+/** Renders the heading, the answer with its caveats, and the list of variants. */
+export function openingSections(
+  report: Report,
+  table: ResultTable,
+  style: Style,
+  isVerbose: boolean,
+): string[][] {
+  const wrapped = (text: string) => wrap(text, style.width);
+  return [
+    header(report, style),
+    [
+      ...wrapped(shortAnswer(report, table)).map(style.strong),
+      ...matchLines(report.runs, style),
+      ...originNotes(report).flatMap(wrapped).map(style.faint),
+    ],
+    variantLines(report, style, isVerbose),
+    internalErrorNotes(report).flatMap(wrapped).map(style.doubtful),
   ];
+}
+
+/** Joins the sections that have lines, with a blank line between them. */
+export function joinSections(sections: readonly (readonly string[])[]): string {
   const shown = sections.filter((lines) => lines.length > 0);
   return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

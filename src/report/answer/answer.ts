@@ -1,41 +1,53 @@
-/** The two or three sentences that a report begins with: the verdict, then what differs. */
+/** The sentences that a report begins with, in the terminal and in HTML. */
 
-import { checksOf, failedChecksOf, isChecked } from '../../measure/checks.ts';
+import { checksOf, failedChecksOf } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { namesRun } from '../../scenario/checks/expression.ts';
-import { matchNotes } from '../match.ts';
+import { harmsOf } from '../harm.ts';
+import { type Content, html, type Markup, plainText } from '../html/markup.ts';
+import { joined, named } from '../html/prose.ts';
+import { type Shown, shownOf } from '../html/shown.ts';
 import type { Report } from '../report.ts';
 import type { ResultTable } from '../result-table.ts';
 import { shortNames } from '../terminal/tables.ts';
 import { type Standing, sides, standingOf } from '../verdicts.ts';
 import { findings } from './findings.ts';
-import { type Content, html, type Markup } from './markup.ts';
-import { joined, named } from './prose.ts';
-import type { Shown } from './shown.ts';
 
-export function answer(report: Report, given: readonly Shown[], table?: ResultTable): Markup {
-  const names = shortNames(given.map(({ run }) => run.variant));
-  const shown = given.map((each, i) => ({ ...each, name: names[i]! }));
-  const noun = report.comparesScenarios ? 'scenario' : 'variant';
-  const found = table ? findings(table, names, noun) : [];
-  if (!report.runs.some(isChecked) && standingOf(report.runs) === 'not checked') {
-    const what = shown.length === 1 ? 'This run is' : `The ${noun}s are`;
-    return joined([...found, html`${what} not checked against an <code>slo</code>.`], ' ');
-  }
-  return joined(
-    [shown.length === 1 ? verdictOfOne(shown[0]!) : verdicts(shown, noun), ...found],
-    ' ',
-  );
+/** Returns the verdict and the findings, in at most three sentences. */
+export function answer(report: Report, table: ResultTable): Markup {
+  return joined(sentences(report, table), ' ');
 }
 
-/** States the match, and where the figures come from unless from one full run each. */
-export function caveatOf({ runs }: Report, shown: readonly Shown[]): string {
-  const seeds = shown[0]!.runs.length;
+/** Returns the first two sentences of the answer as plain text. */
+export function shortAnswer(report: Report, table: ResultTable): string {
+  return plainText(joined(sentences(report, table).slice(0, 2), ' '));
+}
+
+/** The verdict comes first if a run did not pass, or if all met an `slo` without harm. */
+function sentences({ runs, comparesScenarios }: Report, table: ResultTable): Markup[] {
+  const given = shownOf(runs);
+  const names = shortNames(given.map(({ run }) => run.variant));
+  const shown = given.map((each, i) => ({ ...each, name: names[i]! }));
+  const noun = comparesScenarios ? 'scenario' : 'variant';
+  const found = findings(table, names, noun);
+  const standing = standingOf(runs);
+  if (standing === 'not checked') {
+    const what = shown.length === 1 ? 'This run is' : `The ${noun}s are`;
+    return [...found, html`${what} not checked against an <code>slo</code>.`];
+  }
+  const verdict = shown.length === 1 ? verdictOfOne(shown[0]!) : verdicts(shown, noun);
+  const meetsSlo = runs.some(({ slo }) => slo) && harmsOf(runs).length === 0;
+  return standing !== 'held' || meetsSlo ? [verdict, ...found] : [...found, verdict];
+}
+
+/** States where the figures come from, unless from one full run each. */
+export function originNotes({ runs }: Report): string[] {
+  const seeds = runs.filter(({ variant }) => variant === runs[0]!.variant).length;
+  const isEstimated = runs.some(({ estimated }) => estimated);
   return [
-    ...matchNotes(runs),
     ...(seeds > 1 ? [`Figures are means over ${seeds} seeds.`] : []),
-    ...(runs.some(({ estimated }) => estimated) ? ['Figures are estimates from --fast.'] : []),
-  ].join(' ');
+    ...(isEstimated ? ['Figures are estimates from --fast, which misses rare stalls.'] : []),
+  ];
 }
 
 function verdictOfOne(only: Shown): Markup {
@@ -108,10 +120,10 @@ function unmet(runs: readonly RunResult[]): Content {
   if (undecided?.undecided)
     return html`, because --fast cannot decide <code>${undecided.text}</code>`;
   if (precondition)
-    return html`, because <code>${precondition.text}</code> did not hold (${sides(precondition)})`;
+    return html`, because <code>${precondition.text}</code> was not met (${sides(precondition)})`;
   const all = runs.flatMap(({ invariants }) => invariants);
   const idle = all.find(({ verdict }) => verdict === 'not observed');
   if (idle && runs.some(({ estimated }) => estimated))
-    return html`, because --fast cannot confirm <code>${idle.name}</code>`;
+    return html`, because --fast cannot decide <code>${idle.name}</code>`;
   return idle ? html`, because <code>${idle.name}</code> was never exercised` : null;
 }

@@ -1,7 +1,7 @@
 /** Tells downtime from the ordinary gap between two successes, which `outage.*` also measures. */
 
-import { type Match, type Metrics, read } from '../measure/reading.ts';
-import type { RunResult } from '../measure/result.ts';
+import { type Match, type Metrics, read } from '../reading.ts';
+import type { Outage, RunResult } from '../result.ts';
 
 /** Without a fault or an error, a gap is downtime from this many seconds on. */
 const SHORTEST_STALL = 1;
@@ -41,7 +41,10 @@ function isSlowTransaction(metrics: Metrics, { subject, value }: Match): boolean
  * Returns the client group with the longest downtime, if that is clearly longer than the downtime
  * of all clients, which ends with the first success of any group. Otherwise returns null.
  */
-export function worstGroup({ metrics }: RunResult, operation: 'read' | 'write'): Match | null {
+export function worstGroup(
+  { metrics }: Pick<RunResult, 'metrics'>,
+  operation: 'read' | 'write',
+): Match | null {
   const ofAll = read(metrics).value(`outage.${operation}`);
   // A single transaction, whether it is still open or has failed, is not an outage.
   const isRepeated = ({ subject }: Match) =>
@@ -52,4 +55,54 @@ export function worstGroup({ metrics }: RunResult, operation: 'read' | 'write'):
     .ranked(`clients.<clients>.outage.${operation}`)
     .find((each) => !isSlowTransaction(metrics, each) && isRepeated(each));
   return worst && ofAll !== null && worst.value > ofAll * CLEARLY_LONGER ? worst : null;
+}
+
+/** Returns the outage length in seconds, or null if it was still ongoing when the run ended. */
+export function lengthOf({ phases }: Outage): number | null {
+  let sum = 0;
+  for (const { seconds } of phases) {
+    if (seconds === null) return null;
+    sum += seconds;
+  }
+  return sum;
+}
+
+/** A span of simulated time, in seconds. */
+export interface Interval {
+  readonly from: number;
+  readonly until: number;
+}
+
+type Measured = Pick<RunResult, 'metrics' | 'outages'>;
+
+/**
+ * Returns the longest downtime of the worst client group, or null if there were only ordinary gaps.
+ * A gap under a second counts if it spans the middle of an outage, as in a quick switchover.
+ */
+export function downtimeOf(run: Measured, operation: 'read' | 'write'): Interval | null {
+  const group = worstGroup(run, operation);
+  const name = group?.name ?? `outage.${operation}`;
+  const all = read(run.metrics);
+  const seconds = all.value(name);
+  if (!seconds) return null;
+  const [from = 0] = all.all(`${name}.start`).map(({ value }) => value);
+  const until = from + seconds;
+  const isOutage = endedOutages(run).some((each) => {
+    const middle = (each.from + each.until) / 2;
+    return from < middle && middle < until && seconds >= middle - each.from;
+  });
+  return group || isOutage || !isOrdinaryGap(run.metrics, name) ? { from, until } : null;
+}
+
+/** Returns the known intervals without reads, without writes or without a primary. */
+export function downtimesOf(run: Measured): Interval[] {
+  const gaps = [downtimeOf(run, 'read'), downtimeOf(run, 'write')].flatMap((each) => each ?? []);
+  return gaps.length === 0 ? [] : [...gaps, ...endedOutages(run)];
+}
+
+function endedOutages({ outages }: Measured): Interval[] {
+  return outages.flatMap((outage) => {
+    const seconds = lengthOf(outage);
+    return seconds === null ? [] : [{ from: outage.at, until: outage.at + seconds }];
+  });
 }

@@ -1,0 +1,93 @@
+/** Measures throughput and latency separately before, during and after a run's downtime. */
+import { type Nanoseconds, SECOND, toSeconds } from '../../kernel/time.ts';
+import type { Observed } from '../observed.ts';
+import type { Interval } from '../outages/downtime.ts';
+import type { OutagePeriods, PeriodResult } from '../result.ts';
+import { Histogram } from './histogram.ts';
+import type { InFlight } from './in-flight.ts';
+
+const SLICES = 240;
+/** A backlog remains while arrivals wait this many times as long as any did before the outage. */
+const TIMES_USUAL_WAIT = 2;
+
+/** The transactions that were acknowledged in one slice of the measured time. */
+class Slice {
+  readonly read = new Histogram();
+  readonly write = new Histogram();
+  firstArrival: Nanoseconds = Number.POSITIVE_INFINITY;
+  longestWait: Nanoseconds = 0;
+}
+
+/** Keeps latencies by slice, because an outage's bounds are known only at the end of the run. */
+export class AroundOutage {
+  private readonly run: Observed;
+  private readonly inFlight: InFlight;
+  private readonly start: Nanoseconds;
+  private readonly step: Nanoseconds;
+  private readonly slices = Array.from({ length: SLICES }, () => new Slice());
+
+  constructor(run: Observed, inFlight: InFlight) {
+    this.run = run;
+    this.inFlight = inFlight;
+    this.start = run.warmup;
+    this.step = Math.max(1, Math.ceil((run.duration - run.warmup) / SLICES));
+    run.workload.acknowledged.observe((at, _, transaction, latency, service) => {
+      if (at <= this.start) return;
+      const slice = this.slices[this.indexOf(at)]!;
+      (run.transactions[transaction]!.writes ? slice.write : slice.read).record(latency);
+      slice.firstArrival = Math.min(slice.firstArrival, at - latency);
+      slice.longestWait = Math.max(slice.longestWait, latency - service);
+    });
+  }
+
+  /**
+   * Returns the periods, or null without downtime. `during` lasts from the first downtime until
+   * the requests that arrived by the end of the last one, and the queue behind them, are served.
+   */
+  periods(downtimes: readonly Interval[]): OutagePeriods | null {
+    const { slices } = this;
+    const until = Math.max(...downtimes.map((each) => each.until)) * SECOND;
+    if (until <= this.start) return null;
+    const first = this.indexOf(Math.min(...downtimes.map((each) => each.from)) * SECOND);
+    const end = this.indexOf(this.run.clock.now - 1) + 1;
+    const usualWait = Math.max(0, ...slices.slice(0, first).map((each) => each.longestWait));
+    const lastServed = slices.findLastIndex(({ firstArrival }) => firstArrival < until);
+    let next = Math.max(this.indexOf(until), lastServed) + 1;
+    while (next < end && slices[next]!.longestWait > TIMES_USUAL_WAIT * usualWait) next++;
+    return {
+      before: first > 0 ? this.period(0, first) : null,
+      during: this.period(first, next, next < end ? until : this.run.clock.now),
+      after: next < end ? this.period(next, SLICES) : null,
+    };
+  }
+
+  private indexOf(at: Nanoseconds): number {
+    return Math.max(0, Math.min(SLICES - 1, Math.floor((at - this.start) / this.step)));
+  }
+
+  /** Joins slices. Unfinished transactions that arrived before `arrivedBy` count with their age. */
+  private period(first: number, next: number, arrivedBy: Nanoseconds = 0): PeriodResult {
+    const { clock, transactions } = this.run;
+    const { read, write } = new Slice();
+    for (const slice of this.slices.slice(first, next)) {
+      read.merge(slice.read);
+      write.merge(slice.write);
+    }
+    const acknowledged = read.count + write.count;
+    this.inFlight.forEach((_, transaction, since) => {
+      if (since >= arrivedBy) return;
+      (transactions[transaction]!.writes ? write : read).record(clock.now - since);
+    });
+    const from = toSeconds(this.start + first * this.step);
+    const until = toSeconds(Math.min(clock.now, this.start + next * this.step));
+    const [reads, writes] = [read.summary(1e-9), write.summary(1e-9)];
+    const metrics = {
+      'throughput.tps': until > from ? acknowledged / (until - from) : null,
+      'latency.read.p50': reads.p50,
+      'latency.read.p99': reads.p99,
+      'latency.write.p50': writes.p50,
+      'latency.write.p99': writes.p99,
+    };
+    return { from, until, unfinished: read.count + write.count - acknowledged, metrics };
+  }
+}

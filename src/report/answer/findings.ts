@@ -1,0 +1,236 @@
+/** Picks the figures that matter from the results table, and states them in two sentences. */
+import { pairedDifference } from '../../measure/statistics/estimates.ts';
+import { DERIVED, inPeriod, KEY_FIGURES, labelAlone, periodOf, unitOfFigure } from '../figures.ts';
+import { showsHarm } from '../harm.ts';
+import { type Content, html, Markup } from '../html/markup.ts';
+import { joined, named } from '../html/prose.ts';
+import type { Column, ResultTable } from '../result-table.ts';
+import { backlogNotes } from '../terminal/backlog.ts';
+import { formatValue } from '../units.ts';
+
+interface Topic {
+  readonly metric: string;
+  /** A singular noun phrase. */
+  readonly noun: Content;
+  /** Joins the noun to its value; default `is`. */
+  readonly verb?: string;
+  /** The value counts things that `noun` names. */
+  readonly isCount?: true;
+  /** Variants differ if the highest value is at least this multiple of the lowest. */
+  readonly ratio: number;
+}
+
+const LOST = 'commits.lost';
+const SPLIT_BRAIN: Topic = {
+  metric: 'split_brain.duration',
+  noun: 'split brain',
+  verb: 'lasts',
+  ratio: 1.2,
+};
+/** The first of these that occurs stands for the downtime. */
+const DOWNTIMES: readonly Topic[] = [
+  { metric: DERIVED.writeDowntime, noun: 'the worst write downtime of a client group', ratio: 1.2 },
+  { metric: 'outage.write', noun: 'write downtime', ratio: 1.2 },
+  { metric: DERIVED.readDowntime, noun: 'the worst read downtime of a client group', ratio: 1.2 },
+  { metric: 'outage.read', noun: 'read downtime', ratio: 1.2 },
+];
+const LESSER_HARMS: readonly Topic[] = [
+  { metric: DERIVED.conflicts, noun: 'recovery conflict', isCount: true, ratio: 1.2 },
+  { metric: 'reads.stale', noun: 'stale read', isCount: true, ratio: 1.2 },
+  { metric: 'cache.stale_reads', noun: 'stale cache read', isCount: true, ratio: 1.2 },
+  { metric: 'errors', noun: 'client error', isCount: true, ratio: 1.2 },
+];
+const THROUGHPUT: Topic = { metric: 'throughput.tps', noun: 'throughput', ratio: 1.1 };
+const LATENCIES: readonly Topic[] = [
+  { metric: 'latency.write.p99', noun: 'write latency (p99)', ratio: 1.25 },
+  { metric: 'latency.read.p99', noun: 'read latency (p99)', ratio: 1.25 },
+  { metric: 'latency.write.p50', noun: 'median write latency', ratio: 1.15 },
+  { metric: 'latency.read.p50', noun: 'median read latency', ratio: 1.15 },
+];
+const LAG: Topic = { metric: DERIVED.lag, noun: 'max replay lag', ratio: 2 };
+const COST: Topic = { metric: 'cost.monthly', noun: 'the monthly cost', ratio: 1.02 };
+/** A replay lag below this many seconds is not worth a mention. */
+const LONG_LAG = 1;
+
+/** A topic's lowest and highest value among the variants that have one. */
+interface Spread extends Topic {
+  readonly low: Column;
+  readonly high: Column;
+  readonly factor: number;
+  readonly differs: boolean;
+}
+
+/** Returns a sentence on harm, if there was any, and one on performance and cost. */
+export function findings(table: ResultTable, names: readonly string[], noun: string): Markup[] {
+  const { columns } = table;
+  const stated = (some: readonly Spread[]) =>
+    some.length === 0 ? [] : [clausesOf(some, columns, names, noun)];
+  const harms = harmSpreads(table);
+  const harm = [...loss(columns, names), ...overload(columns, names), ...stated(harms)];
+  const isExplained =
+    harms.some(({ differs }) => differs) || columns.some((each) => each.value(LOST));
+  const speed = stated(speedSpreads(table, harm.length > 0 ? 1 : 2, isExplained));
+  return [harm, speed]
+    .filter((clauses) => clauses.length > 0)
+    .map((clauses) => html`${joined(clauses, '; ')}.`.text)
+    .map((text) => new Markup(text.replace(/^[a-z]/, (first) => first.toUpperCase())));
+}
+
+/** Names the variants that lose commits and those that do not, if there was loss or an outage. */
+function loss(columns: readonly Column[], names: readonly string[]): Markup[] {
+  const counts = columns.map((each) => each.value(LOST));
+  const lost = counts.flatMap((count) => count || []);
+  if (lost.length === 0) {
+    const outages = columns.flatMap(({ runs }) => runs).flatMap((run) => run.outages);
+    // Without a new primary, it is still open which commits survive.
+    const isSettled = outages.length > 0 && outages.every(({ to }) => to !== null);
+    return isSettled && !counts.includes(null) ? [html`no acknowledged commit is lost`] : [];
+  }
+  const ends = [Math.min(...lost), Math.max(...lost)].map((each) => formatValue(each, 'count'));
+  const count = [...new Set(ends)].join(' to ');
+  const commits = `${count} acknowledged ${count === '1' ? 'commit' : 'commits'}`;
+  if (columns.length === 1) return [html`the run loses ${commits}`];
+  const lose = (some: readonly string[]) =>
+    html`${named(some)} ${some.length === 1 ? 'loses' : 'lose'}`;
+  const safe = names.filter((_, i) => counts[i] === 0);
+  const others = safe.length > 0 ? html`, while ${lose(safe)} none` : null;
+  return [html`${lose(names.filter((_, i) => counts[i]))} ${commits}${others}`];
+}
+
+function overload(columns: readonly Column[], names: readonly string[]): Markup[] {
+  const behind = names.filter((_, i) => backlogNotes(columns[i]!.runs.slice(0, 1)).length > 0);
+  if (behind.length === 0) return [];
+  return [
+    html`${columns.length === 1 ? 'the system' : named(behind)} cannot keep up with the load`,
+  ];
+}
+
+/** Returns split brain and downtime whenever they occur, and lesser harm if there is space. */
+function harmSpreads({ columns, figures }: ResultTable): Spread[] {
+  const spreads = (topics: readonly Topic[]) => topics.flatMap((each) => spreadOf(each, columns));
+  const occurs = ({ metric }: Topic) =>
+    figures.some((each) => each.metric === metric) &&
+    columns.some(({ runs }) => showsHarm(metric, runs));
+  const grave = spreads([SPLIT_BRAIN, ...DOWNTIMES.filter(occurs).slice(0, 1)]);
+  const areErrorsExplained =
+    grave.length > 0 ||
+    columns.every((each) => each.value('errors') === each.value(DERIVED.conflicts));
+  const isAsked = ({ metric }: Topic) =>
+    figures.some((each) => each.asked && each.metric.startsWith(metric));
+  const lesser = spreads(LESSER_HARMS)
+    .filter(({ metric }) => metric !== 'errors' || !areErrorsExplained)
+    .filter((each) => grave.length === 0 || isAsked(each))
+    .sort((a, b) => Number(b.differs) - Number(a.differs));
+  return [...grave, ...lesser].slice(0, 2);
+}
+
+/**
+ * Returns at most `most` differences in performance, those that checks name first, and any in
+ * cost. `isExplained` means that harm already tells the variants apart.
+ */
+function speedSpreads(
+  { columns, figures }: ResultTable,
+  most: number,
+  isExplained: boolean,
+): Spread[] {
+  const figureOf = (metric: string) => figures.find((each) => each.metric === metric);
+  const inNormalRunning = (topic: Topic): Topic => {
+    const metric = inPeriod('before', topic.metric);
+    return figureOf(metric) ? { ...topic, metric } : topic;
+  };
+  const spreads = (topics: readonly Topic[]) =>
+    topics.flatMap((each) => spreadOf(inNormalRunning(each), columns));
+  const weight = ({ metric }: Topic) => {
+    const asked = figureOf(periodOf(metric).metric)?.asked;
+    return asked === undefined ? 0 : asked === 'named' ? 1 : 2;
+  };
+  const widest = (topics: readonly Topic[]) =>
+    spreads(topics)
+      .filter(({ differs }) => differs)
+      .sort((a, b) => weight(b) - weight(a) || b.factor - a.factor || 0)
+      .slice(0, 1);
+  const asked = figures
+    .filter(({ asked, metric }) => asked && !KEY_FIGURES.some((each) => each.metric === metric))
+    .filter(({ metric }) => !/\b(errors|outage)\b/.test(metric))
+    .map((figure) => {
+      const [{ metric }, label] = [figure, labelAlone(figure)];
+      return {
+        metric,
+        noun: label === metric ? html`<code>${metric}</code>` : label.replace(/, (.*)/, ' ($1)'),
+        ratio: 1.5,
+      };
+    });
+  const hasOutage = columns.some(({ runs }) =>
+    runs.some(({ periods, outages }) => periods ?? outages.length > 0),
+  );
+  const isLatency = ({ metric }: Topic) => metric.includes('latency');
+  const speed = [
+    ...widest([THROUGHPUT]),
+    ...widest([...LATENCIES, ...(hasOutage ? [] : asked.filter(isLatency))]),
+    ...widest(hasOutage ? [] : [LAG]).filter(({ high }) => high.value(LAG.metric)! >= LONG_LAG),
+    ...widest(isExplained ? [] : asked.filter((each) => !isLatency(each))),
+  ].sort((a, b) => weight(b) - weight(a));
+  const differences = [...speed.slice(0, most), ...widest([COST])];
+  if (differences.length > 0) return differences;
+  return [...spreads([THROUGHPUT]), ...spreads(LATENCIES).slice(0, 1), ...spreads([COST])];
+}
+
+/** Returns nothing if the topic is zero or unknown in every variant. */
+function spreadOf(topic: Topic, columns: readonly Column[]): Spread[] {
+  const value = (column: Column) => column.value(topic.metric)!;
+  const known = columns.filter((each) => value(each) !== null);
+  if (!known.some((each) => value(each) > 0)) return [];
+  const low = known.reduce((a, b) => (value(b) < value(a) ? b : a));
+  const high = known.reduce((a, b) => (value(b) > value(a) ? b : a));
+  const factor = value(high) / value(low);
+  const differs = factor >= topic.ratio && (value(low) === 0 || !isNoise(topic.metric, low, high));
+  return [{ ...topic, low, high, factor, differs }];
+}
+
+/** Whether several seeds leave it open if the variants differ, at 95 % and paired by seed. */
+export function isNoise(metric: string, one: Column, other: Column): boolean {
+  const values = ({ runs }: Column) => runs.map(({ metrics }) => metrics[metric] ?? null);
+  if (one.runs.length === 1 || one.runs.length !== other.runs.length) return false;
+  const { low = null, high = null } = pairedDifference(values(one), values(other)) ?? {};
+  return low === null || high === null || (low <= 0 && high >= 0);
+}
+
+function clausesOf(
+  spreads: readonly Spread[],
+  columns: readonly Column[],
+  names: readonly string[],
+  variants: string,
+): Markup {
+  const isEverywhere = ({ metric, differs }: Spread) =>
+    !differs && columns.length > 1 && columns.every((each) => each.value(metric) !== null);
+  const clauses = spreads.map((spread) => {
+    const { metric, noun, verb = 'is', isCount, low, high, differs } = spread;
+    const stated = (value: string) => {
+      if (!isCount) return html`${noun} ${verb} ${value}`;
+      return value === '1' ? html`there is 1 ${noun}` : html`there are ${value} ${noun}s`;
+    };
+    const [least, most] = [valueText(low, metric), valueText(high, metric)];
+    const having = (end: Column) =>
+      named(
+        names.filter((_, i) => columns[i]!.value(metric) === end.value(metric)),
+        2,
+      );
+    const other = isCount && low.value(metric) === 0 ? 'none' : least;
+    if (differs) return html`${stated(most)} in ${having(high)} but ${other} in ${having(low)}`;
+    const range = least === most ? most : `${least} to ${most}`;
+    const isAlone = low === high && columns.length > 1 && !isEverywhere(spread);
+    const where = isEverywhere(spread) && !spreads.every(isEverywhere) ? ' throughout' : '';
+    return html`${stated(range)}${isAlone ? html` in ${having(high)}` : where}`;
+  });
+  const opening = periodOf(spreads[0]!.metric).period ? 'in normal running, ' : '';
+  const ending = spreads.every(isEverywhere) ? ` in every ${variants}` : '';
+  const list = spreads.some(({ differs }) => differs)
+    ? joined(clauses, '; ')
+    : joined(clauses, ', ', ' and ');
+  return html`${opening}${list}${ending}`;
+}
+
+function valueText(column: Column, metric: string): string {
+  const text = formatValue(column.value(metric), unitOfFigure(metric));
+  return column.cell(metric).includes('≥') ? `at least ${text}` : text;
+}

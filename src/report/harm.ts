@@ -1,0 +1,75 @@
+/** Finds lost commits, split brain and downtime, which reports show whatever the checks say. */
+import { checksOf } from '../measure/checks.ts';
+import { downtimeOf } from '../measure/outages/downtime.ts';
+import { read } from '../measure/reading.ts';
+import type { RunResult } from '../measure/result.ts';
+import { evaluate, metricsOf, namesRun, parseComparison } from '../scenario/checks/expression.ts';
+import { DERIVED } from './figures.ts';
+
+export interface Harm {
+  readonly name: string;
+  /** The figures of the results table that measure it. */
+  readonly figures: readonly string[];
+  /** Matches the metrics that would be 0 without it. */
+  readonly metrics: RegExp;
+  occursIn(run: RunResult): boolean;
+}
+
+/** The kinds of harm, worst first. */
+const HARMS: readonly Harm[] = [
+  {
+    name: 'lost commits',
+    figures: ['commits.lost'],
+    metrics: /\bcommits\.lost\b/,
+    occursIn: ({ metrics }) => read(metrics).exceeds('commits.lost'),
+  },
+  {
+    name: 'split brain',
+    figures: ['split_brain.duration'],
+    metrics: /\bsplit_brain\./,
+    occursIn: ({ metrics }) => read(metrics).exceeds('split_brain.duration'),
+  },
+  {
+    name: 'downtime',
+    figures: ['outage.write', DERIVED.writeDowntime],
+    metrics: /\boutage\.write\b/,
+    occursIn: (run) => downtimeOf(run, 'write') !== null,
+  },
+  {
+    name: 'downtime',
+    figures: ['outage.read', DERIVED.readDowntime],
+    metrics: /\boutage\.read\b/,
+    occursIn: (run) => downtimeOf(run, 'read') !== null,
+  },
+];
+
+export function harmsOf(runs: readonly RunResult[]): Harm[] {
+  return HARMS.filter((harm) => runs.some(harm.occursIn));
+}
+
+/** Whether a figure measures harm that one of the runs has. */
+export function showsHarm(figure: string, runs: readonly RunResult[]): boolean {
+  return HARMS.some((harm) => harm.figures.includes(figure) && runs.some(harm.occursIn));
+}
+
+/** Names the harm of a variant's runs: `LOST COMMITS (expected), DOWNTIME`. Empty without harm. */
+export function harmText(runs: readonly RunResult[]): string {
+  const harms = harmsOf(runs);
+  const texts = [...new Set(harms.map(({ name }) => name))].map((name) => {
+    const own = harms.filter((harm) => harm.name === name);
+    const isExpected = own.some((harm) => runs.some((run) => expects(run, harm)));
+    return `${name.toUpperCase()}${isExpected ? ' (expected)' : ''}`;
+  });
+  return texts.join(', ');
+}
+
+/** Whether a check or precondition of the run passed that would have failed without the harm. */
+function expects(run: RunResult, { metrics }: Harm): boolean {
+  const unharmed = (name: string) => (metrics.test(name) ? 0 : (run.metrics[name] ?? null));
+  return [...run.observe, ...checksOf(run)].some(({ text, holds }) => {
+    const parsed = parseComparison(text);
+    if (!holds || !parsed.ok || namesRun(text)) return false;
+    const isNamed = metricsOf(parsed.comparison).some(({ name }) => metrics.test(name));
+    return isNamed && !evaluate(parsed.comparison, unharmed).holds;
+  });
+}

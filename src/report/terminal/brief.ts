@@ -1,0 +1,72 @@
+/** The short report of `run` and `compare`: the answer, the variants and one table. */
+import { closeCallsOfRuns } from '../../measure/close-calls.ts';
+import type { RunResult } from '../../measure/result.ts';
+import { billSections } from '../bill.ts';
+import { withEscapedControls } from '../control-characters.ts';
+import { withBaseName } from '../names.ts';
+import { poolNotes } from '../pool-notes.ts';
+import { precisionLines } from '../precision.ts';
+import { closeCallNotes, figureNotes } from '../ranges.ts';
+import type { Report } from '../report.ts';
+import { mainResultTable } from '../result-table.ts';
+import { firstOfEach } from '../verdicts.ts';
+import { runWarnings, selectWarnings, warningCount } from '../warnings.ts';
+import { backlogNotes, deadlockNotes } from './backlog.ts';
+import { throughputPlot } from './events.ts';
+import { mainTable } from './main-table.ts';
+import { paragraph, type Style, wrap } from './style.ts';
+import { joinSections, openingSections } from './text.ts';
+
+/** With more variants than this, only `--verbose` plots them. */
+const MOST_PLOTTED = 4;
+/** The most notes of one kind, such as overloads. */
+const MOST_NOTES = 2;
+
+export function renderBrief(given: Report, style: Style): string {
+  const report = withEscapedControls(withBaseName(given));
+  const { runs } = report;
+  if (runs.length === 0) return 'no runs\n';
+  const first = firstOfEach(runs);
+  const table = mainResultTable(runs, report.summary);
+  return joinSections([
+    ...openingSections(report, table, style, false),
+    mainTable(table, style),
+    first.length <= MOST_PLOTTED ? throughputPlot(first, style) : [],
+    ...(report.showsBill ? billSections(first, style) : []),
+    precisionLines(runs, style, MOST_NOTES),
+    warningLines(report, style),
+    [
+      ...firstNotes(figureNotes(runs, 'On a real server', Infinity)),
+      ...closeCallNotes(closeCallsOfRuns(runs), runs),
+    ].flatMap((note) => paragraph(note, style)),
+    footer(first, style),
+  ]);
+}
+
+function firstNotes(notes: readonly string[]): readonly string[] {
+  if (notes.length <= MOST_NOTES) return notes;
+  return [`${notes[0]} (${notes.length - 1} more like this with --verbose)`];
+}
+
+function warningLines({ runs, warned = [] }: Report, style: Style): string[] {
+  const { shown, rest } = selectWarnings(runWarnings(runs, warned));
+  const first = firstOfEach(runs);
+  const notes = [
+    ...shown.map(({ text }) => `warning: ${text}`),
+    ...[backlogNotes(first), poolNotes(first), deadlockNotes(first)].flatMap(firstNotes),
+  ];
+  return [
+    ...notes.flatMap((note) => paragraph(note, style, style.doubtful)),
+    ...(rest.length > 0 ? paragraph(warningCount(rest), style, style.faint) : []),
+  ];
+}
+
+function footer(runs: readonly RunResult[], style: Style): string[] {
+  const claims = runs.flatMap((run) => run.claims);
+  const contradicted = claims.filter(({ verdict }) => verdict === 'contradicted').length;
+  const more = '--verbose shows all figures, events and claims; `pgherd explain` finds causes.';
+  return [
+    ...(contradicted > 0 ? [`Claims contradicted: ${contradicted} of ${claims.length}.`] : []),
+    ...wrap(more, style.width).map(style.faint),
+  ];
+}

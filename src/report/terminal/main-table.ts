@@ -1,0 +1,122 @@
+/** The one table of the short report. It drops its least important figures to fit the width. */
+import { counted } from '../../kernel/format.ts';
+import { isNoise } from '../answer/findings.ts';
+import { mainFigures, mostImportant } from '../answer/main-figures.ts';
+import { withoutOrigin } from '../estimation.ts';
+import { DERIVED, labelAlone } from '../figures.ts';
+import { showsHarm } from '../harm.ts';
+import { detailed } from '../html/shown.ts';
+import type { Column, ResultTable } from '../result-table.ts';
+import { markOf, SIGNS } from '../verdicts.ts';
+import { paragraph, type Style, shorten } from './style.ts';
+import { pointNames, sweptPaths } from './tables.ts';
+
+const MOST_COLUMNS = 6;
+const MOST_ROWS = 25;
+const GAP = 2;
+/** A column head that has to wrap gets at least this many characters a line. */
+const NARROWEST_HEAD = 9;
+
+interface Cell {
+  readonly text: string;
+  readonly isHarm?: boolean;
+}
+
+interface Grid {
+  /** The lines of each column's head. */
+  readonly heads: readonly (readonly string[])[];
+  readonly rows: readonly (readonly Cell[])[];
+  readonly widths: readonly number[];
+}
+
+/** Renders a column for each variant if that fits, and otherwise a row for each. */
+export function mainTable(table: ResultTable, style: Style): string[] {
+  const figures = mainFigures(table);
+  if (figures.length === 0) return [];
+  const columns = detailed(table.columns, MOST_ROWS);
+  const variants = columns.map(({ variant }) => variant);
+  const [corner, names] = [`  ${sweptPaths(variants)}`, pointNames(variants)];
+  const cell = (column: Column, metric: string) => cellOf(column, metric, columns);
+  const byFigure = figures.map(({ label, metric }) => {
+    const cells = columns.map((column) => cell(column, metric));
+    const isHarm = cells.some((each) => each.isHarm);
+    return [{ text: `${isHarm ? SIGNS.harmed : ' '} ${label}`, isHarm }, ...cells];
+  });
+  const byVariant = (count: number) => {
+    const kept = mostImportant(figures, count);
+    const rows = columns.map((column, i) => [
+      { text: `${SIGNS[markOf(column.runs)]} ${shorten(names[i]!, Math.floor(style.width / 2))}` },
+      ...kept.map(({ metric }) => cell(column, metric)),
+    ]);
+    return gridOf([corner, ...kept.map(labelAlone)], rows, style);
+  };
+  let grid = gridOf([corner, ...names], byFigure, style);
+  if (columns.length > MOST_COLUMNS || (columns.length > 1 && !fits(grid, style))) {
+    let count = figures.length;
+    do grid = byVariant(count);
+    while (!fits(grid, style) && --count > 0);
+  }
+  const omitted = table.columns.length - columns.length;
+  const notes = [
+    ...(omitted > 0 ? [`and ${counted(omitted, 'more variant')}`] : []),
+    ...(columns[0]!.runs.length > 1 ? [seedNote(names)] : []),
+  ];
+  return [...linesOf(grid, style), ...notes.flatMap((note) => paragraph(note, style, style.faint))];
+}
+
+function seedNote(names: readonly string[]): string {
+  const marked = names.length > 1 ? `; * differs significantly from ${names[0]}` : '';
+  return `± is the 95 % confidence interval${marked}`;
+}
+
+function cellOf(column: Column, metric: string, [first]: readonly Column[]): Cell {
+  const text = withoutOrigin(column.cell(metric));
+  const isHarm = Boolean(column.value(metric)) && showsHarm(metric, column.runs);
+  if (column === first || column.runs.length === 1) return { text, isHarm };
+  const isClear = metric !== DERIVED.busiest && !isNoise(metric, first!, column);
+  return { text: `${text} ${isClear ? '*' : ' '}`, isHarm };
+}
+
+/** Measures the columns. Their heads wrap only if the table is otherwise too wide. */
+function gridOf(texts: readonly string[], rows: Grid['rows'], style: Style): Grid {
+  const own = texts.map((_, i) => Math.max(...rows.map((row) => row[i]!.text.length)));
+  const headed = (heads: Grid['heads']) => {
+    const widths = heads.map((lines, i) => Math.max(own[i]!, ...lines.map(({ length }) => length)));
+    return { heads, rows, widths };
+  };
+  const whole = headed(texts.map((text) => [text]));
+  if (fits(whole, style)) return whole;
+  const heads = texts.map((text, i) => broken(text, Math.max(own[i]!, NARROWEST_HEAD)));
+  return headed([heads[0]!.map((line) => `  ${line}`), ...heads.slice(1)]);
+}
+
+/** Breaks a name after spaces, dots, hyphens and underscores. */
+function broken(text: string, width: number): string[] {
+  const lines: string[] = [];
+  for (const part of text.trim().split(/(?<=[ _-]|\.(?!\d))/)) {
+    const joined = `${lines.at(-1)}${part}`;
+    if (lines.length > 0 && joined.trimEnd().length <= width) lines[lines.length - 1] = joined;
+    else lines.push(part);
+  }
+  return lines.map((line) => line.trimEnd());
+}
+
+function fits({ widths }: Grid, style: Style): boolean {
+  return widths.reduce((sum, width) => sum + width + GAP, -GAP) <= style.width;
+}
+
+function linesOf({ heads, rows, widths }: Grid, style: Style): string[] {
+  const lineOf = (cells: readonly Cell[]) =>
+    cells
+      .map(({ text, isHarm }, i) => {
+        const padded = i === 0 ? text.padEnd(widths[0]!) : text.padStart(widths[i]!);
+        return isHarm ? style.bad(padded) : padded;
+      })
+      .join(' '.repeat(GAP))
+      .trimEnd();
+  const height = Math.max(...heads.map(({ length }) => length));
+  const top = Array.from({ length: height }, (_, line) =>
+    lineOf(heads.map((lines) => ({ text: lines.at(line - height) ?? '' }))),
+  );
+  return [...top.map(style.strong), ...rows.map(lineOf)];
+}

@@ -1,0 +1,110 @@
+/** Ranks warnings by their codes, and selects those that a short report prints. */
+import { counted } from '../kernel/format.ts';
+import type { RunResult } from '../measure/result.ts';
+import { codedWarnings, type Warning } from '../measure/warnings.ts';
+import { listed } from '../scenario/problem.ts';
+import { shortNames } from './terminal/tables.ts';
+
+type Code = Warning['code'];
+type Coded = { readonly code: Code };
+export type Note = Coded & { readonly text: string };
+
+/** The scenario is probably not what its author meant, which is worth knowing before it runs. */
+const MISTAKES: readonly Code[] = [
+  'likely-mistake',
+  'unmeasured-metric',
+  'outside-run',
+  'unreachable-rate',
+  'pinned-endpoint',
+  'set-conflict',
+  'not-sold',
+  'ignored-key',
+  'unused-definition',
+];
+
+/** The figures cannot be taken at face value. The most serious code comes first. */
+const UNRELIABLE: readonly Code[] = [
+  'inexact-match',
+  'unverified',
+  'failed-calibration',
+  'unmeasured-reads',
+  'other-databases',
+  'disk-full',
+  'wraparound',
+  'still-down',
+  'late-errors',
+  'burst-credits',
+  'before-checkpoint',
+  'session-limit',
+  'cold-cache',
+  'model-limit',
+  'inexact-estimate',
+];
+
+/** These are only counted. A code in none of the lists ranks just above them. */
+const MINOR: readonly Code[] = ['assumed-value', 'regional-price', 'minor-guesses'];
+
+const SERIOUS = [...UNRELIABLE, ...MISTAKES];
+/** The most warnings that are printed of a serious code. Any other code gets one. */
+const MOST_OF_A_CODE = 2;
+
+function rankOf({ code }: Coded): number {
+  if (SERIOUS.includes(code)) return SERIOUS.indexOf(code);
+  return SERIOUS.length + Number(MINOR.includes(code));
+}
+
+/** Ranks the warnings, and splits them into the first of each code and those that are counted. */
+export function selectWarnings<Each extends Coded>(
+  all: readonly Each[],
+): { shown: Each[]; rest: Each[] } {
+  const selection = { shown: [] as Each[], rest: [] as Each[] };
+  for (const warning of all.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const { code } = warning;
+    const most = SERIOUS.includes(code) ? MOST_OF_A_CODE : Number(!MINOR.includes(code));
+    const earlier = selection.shown.filter((each) => each.code === code).length;
+    selection[earlier < most ? 'shown' : 'rest'].push(warning);
+  }
+  return selection;
+}
+
+/** Returns the scenario's warnings that are printed before a run with a short report. */
+export function earlyWarnings<Each extends Coded>(all: readonly Each[]): Each[] {
+  return selectWarnings(all.filter(({ code }) => MISTAKES.includes(code))).shown;
+}
+
+/** Counts warnings by code: `22 warnings not shown: guessed-statistics (21), assumed-value (1)`. */
+export function warningCount(warnings: readonly Coded[]): string {
+  const counts = [...new Set(warnings.map(({ code }) => code))].map(
+    (code) => `${code} (${warnings.filter((each) => each.code === code).length})`,
+  );
+  return `${counted(warnings.length, 'warning')} not shown: ${counts.join(', ')}`;
+}
+
+/** Returns each warning not in `known` once, by rank, naming its variants unless all have it. */
+export function runWarnings(runs: readonly RunResult[], known: readonly string[]): Note[] {
+  const alike = new Map<string, Note & { first: RunResult; variants: Set<string> }>();
+  const varying = new Set<string>();
+  for (const run of runs) {
+    for (const warning of codedWarnings(run).filter(({ text }) => !known.includes(text))) {
+      const [{ code, text }, shape] = [warning, shapeOf(warning)];
+      if (!alike.has(shape)) alike.set(shape, { code, text, first: run, variants: new Set() });
+      alike.get(shape)!.variants.add(run.variant);
+      if (alike.get(shape)!.text !== text) varying.add(shape);
+    }
+  }
+  const all = new Set(runs.map((run) => run.variant)).size;
+  const ranked = [...alike].sort(([, a], [, b]) => rankOf(a) - rankOf(b));
+  return ranked.map(([shape, { code, text, first, variants }]) => {
+    const notes = [
+      ...(variants.size === all ? [] : [listed(shortNames([...variants]), 6)]),
+      ...(varying.has(shape) ? [`figures from ${first.variant}, seed ${first.seed}`] : []),
+    ];
+    return { code, text: notes.length === 0 ? text : `${text} (${notes.join('; ')})` };
+  });
+}
+
+/** Returns a key that is the same for the warnings of one outage, whatever their figures. */
+function shapeOf(warning: Warning): string {
+  if (warning.code !== 'still-down') return warning.text;
+  return [warning.operation, warning.clients, warning.cause, warning.unfinished > 0].join();
+}
