@@ -229,6 +229,10 @@ export class Disk {
     return () => this.setDegradations(this.degradations.filter((each) => each !== degraded));
   }
 
+  get isDegraded(): boolean {
+    return this.degradations.length > 0;
+  }
+
   private setDegradations(degradations: Degraded[]): void {
     this.degradations = degradations;
     this.ceilingsNow = [...this.ceilings, ...degradations.flatMap(({ limits }) => limits)];

@@ -53,6 +53,12 @@ export interface Degradation {
   readonly bitsPerSecond: number | null;
 }
 
+/** The difference between a degraded path and its own conditions, for observers. */
+export interface Impairment extends Pick<Degradation, 'loss' | 'bitsPerSecond'> {
+  /** The increase in the mean one-way delay. */
+  readonly addedDelay: Nanoseconds;
+}
+
 /** Traffic that must be notified when its path closes. */
 export interface Traffic {
   pathClosed(): void;
@@ -196,6 +202,17 @@ export class Path {
   /** Whether a partition or cut closes the path, regardless of the receiver's state. */
   get isCut(): boolean {
     return this.barriers > 0;
+  }
+
+  /** The combined effect of the faults that degrade the path; null if there is none. */
+  get impairment(): Impairment | null {
+    const { degradations, conditions, bitsPerSecond } = this;
+    if (degradations.length === 0) return null;
+    return {
+      addedDelay: this.meanDelay - conditions.delay.mean,
+      loss: 1 - degradations.reduce((kept, { how }) => kept * (1 - how.loss), 1),
+      bitsPerSecond: bitsPerSecond < conditions.bitsPerSecond ? bitsPerSecond : null,
+    };
   }
 
   /** Whether the path has stayed open since `instant`, so a packet sent then was not dropped. */

@@ -1,4 +1,6 @@
 /** The state of a run at one instant, as plain data. Times are nanoseconds and LSNs are bytes. */
+import type { Impairment } from '../hardware/network.ts';
+import type { RunEvent } from '../measure/result.ts';
 import type { ServerState } from '../postgres/events.ts';
 
 export interface Frame {
@@ -23,6 +25,71 @@ export interface Frame {
   readonly daemons: Readonly<Record<string, 'down' | 'paused'>>;
   /** The pairs of hosts between which a fault drops packets, sender first. */
   readonly cuts: readonly (readonly [string, string])[];
+  /** The paths between hosts that a fault degrades. */
+  readonly slowPaths: readonly SlowPath[];
+  /** The hosts whose disks a fault slows. */
+  readonly slowDisks: readonly string[];
+  /** The latency of the transactions that `tps` counts; null if there are none. */
+  readonly latency: { readonly p50: number; readonly p99: number } | null;
+  readonly quorums: readonly QuorumFrame[];
+  /** Oldest first. */
+  readonly longTransactions: readonly LongTransactionFrame[];
+  /** The starts and ends of long transactions found since the previous frame, at their own times. */
+  readonly events: readonly RunEvent[];
+  /** Null until a client has committed a write. */
+  readonly commit: CommitFrame | null;
+}
+
+export interface SlowPath extends Impairment {
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface QuorumFrame {
+  readonly kind: 'dcs' | 'standbys' | 'storage';
+  /** The name of the DCS, or of the primary whose commits need the quorum. */
+  readonly owner: string;
+  readonly members: readonly string[];
+  /** The running members that the primary reaches, or that the best connected DCS member does. */
+  readonly reachable: readonly string[];
+  readonly needed: number;
+  /** The managed servers that are cut off from all of a DCS's `reachable` members. */
+  readonly cutOff: readonly string[];
+}
+
+/** The long transactions of one client group on one server. */
+export interface LongTransactionFrame {
+  readonly group: string;
+  readonly server: string;
+  readonly count: number;
+  /** The name, age and state of the oldest one. */
+  readonly name: string;
+  readonly age: number;
+  readonly state: 'running' | 'idle in transaction' | 'waiting for a lock';
+  /** The other sessions that wait for their locks, directly or through another waiter. */
+  readonly blockedSessions: number;
+  readonly blocksReplay: boolean;
+  /** The primary whose xmin horizon they hold back; null if there is none. */
+  readonly holdsHorizonOn: string | null;
+}
+
+/** One client's commit. */
+export interface CommitFrame {
+  readonly session: string;
+  readonly server: string;
+  /** The time at which the client began the transaction. */
+  readonly began: number;
+  /** The completed steps in the order in which they happened, then the others. */
+  readonly steps: readonly CommitStep[];
+}
+
+export interface CommitStep {
+  /** `storage` replaces `flush` and `standby` where a log service makes the WAL durable. */
+  readonly kind: 'record' | 'flush' | 'storage' | 'standby' | 'acknowledgement';
+  /** A step is `ahead` while an earlier one waits, and `failed` after a crash or a client error. */
+  readonly state: 'done' | 'waiting' | 'ahead' | 'failed';
+  /** Null unless the step is done. */
+  readonly at: number | null;
 }
 
 export interface ServerFrame {
@@ -45,6 +112,9 @@ export interface ServerFrame {
   /** Servers of one cluster share the model's tables, so only a primary's count is meaningful. */
   readonly deadTuples: number;
   readonly connections: number;
+  /** Statements begun and bytes of WAL inserted, measured like `tps`. */
+  readonly statementsPerSecond: number;
+  readonly walPerSecond: number;
   /** Backends in the `SyncRep` wait. */
   readonly waitingCommits: number;
   readonly isCheckpointing: boolean;

@@ -3,6 +3,7 @@ import type { Lsn } from '../postgres/lsn.ts';
 import { type Branch, lastCommon } from '../postgres/wal/timeline.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { World } from '../run/build/world.ts';
+import { clusterOf } from './frame-servers.ts';
 
 interface Commits {
   /** In ascending order. */
@@ -37,7 +38,7 @@ export class CommitRisk {
     let lost = 0;
     for (const branch of this.commits.keys()) {
       const lsns = this.lsnsOf(branch);
-      const members = this.clusterOf(branch.server);
+      const members = clusterOf(branch.server, this.world);
       const endOn = ({ server: { wal } }: Instance, end: Lsn) =>
         lastCommon(wal.branch, end, branch, Number.POSITIVE_INFINITY);
       const primaries = members.filter(
@@ -70,14 +71,6 @@ export class CommitRisk {
     while (commits.cuts < branch.cuts.length)
       this.discarded += lsns.splice(countUpTo(lsns, branch.cuts[commits.cuts++]!)).length;
     return lsns;
-  }
-
-  private clusterOf(server: string): Instance[] {
-    const { cluster, observed } = this.world;
-    const own = observed.clusterOf[cluster.instances.get(server)!.server.index];
-    return [...cluster.instances.values()].filter(
-      (each) => observed.clusterOf[each.server.index] === own,
-    );
   }
 }
 

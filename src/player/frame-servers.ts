@@ -2,6 +2,7 @@
 import { sessionName } from '../measure/observed.ts';
 import type { Server } from '../postgres/server.ts';
 import type { Instance } from '../replication/instance.ts';
+import { priorityOf } from '../replication/standby-names.ts';
 import { WalSender } from '../replication/walsender.ts';
 import { syncOf } from '../report/views/replication.ts';
 import type { World } from '../run/build/world.ts';
@@ -14,6 +15,22 @@ export function stateOf({ host, group, state }: Server): ServerFrame['state'] {
 
 export function isWritable(server: Server): boolean {
   return stateOf(server) === 'primary' && !server.settings.default_transaction_read_only;
+}
+
+/** Returns the servers of the named server's cluster, including itself. */
+export function clusterOf(server: string, { cluster, observed }: World): Instance[] {
+  const own = observed.clusterOf[cluster.instances.get(server)!.server.index];
+  return [...cluster.instances.values()].filter(
+    (each) => observed.clusterOf[each.server.index] === own,
+  );
+}
+
+/** Returns the servers that `synchronous_standby_names` lists, or all standbys if it is empty. */
+export function standbysOf(primary: Instance, world: World): Instance[] {
+  const { names } = primary.syncRep;
+  return clusterOf(primary.server.name, world).filter(
+    (each) => each !== primary && (names === null || priorityOf(names, each.applicationName) > 0),
+  );
 }
 
 export function streamOf({ server, upstream, receiver }: Instance): StreamFrame | null {

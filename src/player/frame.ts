@@ -9,9 +9,12 @@ import { SYNC_REP } from '../postgres/waits.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { World } from '../run/build/world.ts';
 import type { Scenario } from '../scenario/model.ts';
+import { CommitSampler } from './frame-commit.ts';
 import type { ClientFrame, Frame, LeaseFrame, PoolFrame, ServerFrame } from './frame-model.ts';
+import { quorumsOf } from './frame-quorums.ts';
 import { CommitRisk } from './frame-risk.ts';
 import { horizonOf, isWritable, stateOf, streamOf } from './frame-servers.ts';
+import { LongTransactions } from './frame-transactions.ts';
 
 export type { Frame };
 
@@ -21,6 +24,8 @@ interface Totals {
   readonly acknowledged: number[];
   readonly errors: number[];
   readonly cancelled: number[];
+  readonly statements: number[];
+  readonly inserted: number[];
 }
 
 /** Create the recorder before the world runs, and call `frame` between steps of `sim.run`. */
@@ -30,7 +35,12 @@ export class FrameRecorder {
   private readonly daemons: readonly (readonly [string, Omit<Program, 'restart'>])[];
   private readonly groupOf: Int32Array;
   private readonly risk: CommitRisk;
-  private readonly totals: Totals;
+  private readonly scenario: Scenario;
+  private readonly commits: CommitSampler;
+  private readonly transactions: LongTransactions;
+  /** The latencies of recently acknowledged transactions, oldest first. */
+  private readonly latencies: number[] = [];
+  private readonly totals: Omit<Totals, 'inserted'>;
   /** The totals at earlier frames, back to the newest that is at least a second old. */
   private readonly history: Totals[];
   private readonly leaders: { server: number; renewedAt: number }[];
@@ -49,11 +59,15 @@ export class FrameRecorder {
     ];
     this.groupOf = groupsOfSessions(observed.groups);
     this.risk = new CommitRisk(world);
+    this.scenario = scenario;
+    this.commits = new CommitSampler(world);
+    this.transactions = new LongTransactions(world);
     this.totals = {
       at: sim.now,
       acknowledged: observed.groups.map(() => 0),
       errors: observed.groups.map(() => 0),
       cancelled: this.instances.map(() => 0),
+      statements: this.instances.map(() => 0),
     };
     this.history = [this.copyTotals()];
     this.leaders = [observed.initialLeader, ...(observed.otherLeaders ?? [])]
@@ -64,12 +78,13 @@ export class FrameRecorder {
   }
 
   frame(): Frame {
-    const { sim, network } = this.world;
+    const { sim } = this.world;
     const { history } = this;
     while (history.length > 1 && history[1]!.at <= sim.now - SECOND) history.shift();
     const servers = this.instances.map((each) => this.serverFrame(each));
     const clients = this.clientFrames();
     history.push(this.copyTotals());
+    const faults = this.faultState();
     this.previous = {
       at: sim.now,
       tps: sum(clients.map(({ tps }) => tps)),
@@ -79,6 +94,20 @@ export class FrameRecorder {
       clients,
       pools: poolsOf(this.world),
       leases: this.leaseFrames(),
+      latency: this.latency(),
+      quorums: quorumsOf(this.world, this.scenario, faults),
+      commit: this.commits.sample(),
+      ...faults,
+      ...this.transactions.poll(),
+      ...this.risk.count(),
+    };
+    return this.previous;
+  }
+
+  private faultState(): Pick<Frame, 'hosts' | 'daemons' | 'cuts' | 'slowPaths' | 'slowDisks'> {
+    const { network } = this.world;
+    const paths = network.usedPaths();
+    return {
       hosts: Object.fromEntries(
         network.hosts.flatMap(({ name, state }) => (state === 'up' ? [] : [[name, state]])),
       ),
@@ -88,12 +117,28 @@ export class FrameRecorder {
           return group.frozen ? [[name, 'paused']] : [];
         }),
       ),
-      cuts: network
-        .usedPaths()
-        .flatMap(({ isCut, from, to }) => (isCut ? [[from.name, to.name] as const] : [])),
-      ...this.risk.count(),
+      cuts: paths.flatMap(({ isCut, from, to }) => (isCut ? [[from.name, to.name] as const] : [])),
+      slowPaths: paths.flatMap(({ impairment, from, to }) =>
+        impairment ? [{ from: from.name, to: to.name, ...impairment }] : [],
+      ),
+      slowDisks: network.hosts.filter(({ disk }) => disk.isDegraded).map(({ name }) => name),
     };
-    return this.previous;
+  }
+
+  private latency(): Frame['latency'] {
+    const { latencies, totals, history } = this;
+    const count = sum(totals.acknowledged) - sum(history[0]!.acknowledged);
+    latencies.splice(0, latencies.length - count);
+    if (count === 0) return null;
+    const sorted = Float64Array.from(latencies).sort();
+    const quantile = (share: number) => sorted[Math.ceil(share * count) - 1]!;
+    return { p50: quantile(0.5), p99: quantile(0.99) };
+  }
+
+  /** Converts an increase since the oldest totals of `history` to a rate per second. */
+  private rate(increase: number): number {
+    const elapsed = this.world.sim.now - this.history[0]!.at;
+    return elapsed > 0 ? (increase * SECOND) / elapsed : 0;
   }
 
   private observeCounts(): void {
@@ -104,6 +149,11 @@ export class FrameRecorder {
       if (group >= 0) counts[group]!++;
     };
     workload.acknowledged.observe(counter(totals.acknowledged));
+    workload.acknowledged.observe((_at, _session, _name, latency) => this.latencies.push(latency));
+    postgres.statementProbes.push({
+      begin: ({ server }) => totals.statements[server.index]!++,
+      end: () => {},
+    });
     workload.failed.observe(counter(totals.errors));
     workload.unknown.observe(counter(totals.errors));
     workload.connectionFailed.observe(counter(totals.errors));
@@ -129,9 +179,8 @@ export class FrameRecorder {
   }
 
   private copyTotals(): Totals {
-    const { acknowledged, errors, cancelled } = this.totals;
-    const at = this.world.sim.now;
-    return { at, acknowledged: [...acknowledged], errors: [...errors], cancelled: [...cancelled] };
+    const inserted = this.instances.map(({ server }) => server.wal.insertLsn);
+    return { inserted, ...structuredClone(this.totals), at: this.world.sim.now };
   }
 
   private serverFrame(instance: Instance): ServerFrame {
@@ -140,6 +189,7 @@ export class FrameRecorder {
     const { clusterOf } = this.world.observed;
     const isRival = ({ server: other }: Instance) =>
       other !== server && clusterOf[other.index] === clusterOf[index] && isWritable(other);
+    const since = this.history[0]!;
     const cancelled = this.totals.cancelled[index]!;
     return {
       name,
@@ -157,18 +207,18 @@ export class FrameRecorder {
         server.storage.tables.map(({ heap }, at) => heap.dead * server.deadShare(at)),
       ),
       connections: server.backends.size,
+      statementsPerSecond: this.rate(this.totals.statements[index]! - since.statements[index]!),
+      walPerSecond: this.rate(Math.max(0, wal.insertLsn - since.inserted[index]!)),
       waitingCommits: [...server.backends].filter(({ wait }) => wait.is(SYNC_REP)).length,
       isCheckpointing: this.checkpointing.has(index),
       cancelled,
-      hasJustCancelled: cancelled > this.history[0]!.cancelled[index]!,
+      hasJustCancelled: cancelled > since.cancelled[index]!,
     };
   }
 
   private clientFrames(): ClientFrame[] {
-    const { sim, observed } = this.world;
+    const { observed } = this.world;
     const since = this.history[0]!;
-    const rate = (count: number) =>
-      sim.now > since.at ? (count * SECOND) / (sim.now - since.at) : 0;
     const served = observed.groups.map(() => new Map<string, number>());
     for (const { server } of this.instances)
       for (const { transaction, endpoint } of server.backends) {
@@ -178,8 +228,8 @@ export class FrameRecorder {
       }
     return observed.groups.map(({ options, queueLength }, i) => ({
       name: options.name,
-      tps: rate(this.totals.acknowledged[i]! - since.acknowledged[i]!),
-      errorsPerSecond: rate(this.totals.errors[i]! - since.errors[i]!),
+      tps: this.rate(this.totals.acknowledged[i]! - since.acknowledged[i]!),
+      errorsPerSecond: this.rate(this.totals.errors[i]! - since.errors[i]!),
       queued: queueLength,
       servers: Object.fromEntries(served[i]!),
     }));

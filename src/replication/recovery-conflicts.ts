@@ -38,12 +38,21 @@ export class RecoveryConflicts {
   private readonly receipt: Receipt;
   private locks: LockManager | null = null;
   private owner: LockOwner | null = null;
+  /** The transactions that replay last waited for. */
+  private awaited: readonly Transaction[] = [];
   /** Relations locked on the primary as of the replay position, mapped to the locking xid. */
   readonly locked = new Map<number, number>();
 
   constructor(server: Server, receipt: Receipt) {
     this.server = server;
     this.receipt = receipt;
+  }
+
+  /** Whether replay waits for the snapshot or a lock of the backend's transaction. */
+  waitsFor(backend: Backend): boolean {
+    if (this.owner?.waitLock?.holders.has(backend.owner)) return true;
+    const { transactions } = backend.proc.entry;
+    return this.awaited.some((each) => each.backend === backend && each.number === transactions);
   }
 
   /** Whether any snapshot may still see row versions removed up to xid `horizon`. */
@@ -214,6 +223,7 @@ export class RecoveryConflicts {
   ): Waiting {
     const { context, backends } = this.server;
     const { sim } = context;
+    this.awaited = blockers;
     for (const { backend, number } of blockers) {
       let sleep: Nanoseconds = FIRST_SLEEP;
       while (backends.has(backend) && backend.proc.entry.transactions === number) {

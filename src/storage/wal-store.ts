@@ -1,10 +1,19 @@
 /** The place where a server's WAL becomes durable. Positions are LSNs, in bytes. */
+import type { Host } from '../hardware/host.ts';
 import type { Nanoseconds, ProcessGroup } from '../kernel/index.ts';
 
 /** Totals since the start of the run. */
 export interface Traffic {
   readonly bytes: number;
   readonly requests: number;
+}
+
+/** The nodes that store the WAL now, and how many of them must confirm a write. */
+export interface WriteQuorum {
+  readonly hosts: readonly Host[];
+  readonly needed: number;
+  /** Whether a node can store WAL; if absent, every node that is up can. */
+  readonly isWorking?: (host: Host) => boolean;
 }
 
 export type WalStore = LocalWalStore | RemoteWalStore;
@@ -25,6 +34,8 @@ export interface RemoteWalStore {
   readonly isRemote: true;
   /** The WAL messages that have left the server, to all nodes; one per flush if absent. */
   readonly sent?: Traffic;
+  /** For observers; absent if the store has no quorum. */
+  readonly quorum?: WriteQuorum;
   /** Makes the server the writer at the start of a run, with all WAL up to `lsn` durable. */
   begin(writer: LogWriter, lsn: number): void;
   /**

@@ -1,5 +1,6 @@
 /** Works out which edges exist at an instant, and draws them. */
 
+import type { Impairment } from '../../hardware/network.ts';
 import { formatBytes } from '../../kernel/format.ts';
 import type { Layout } from '../../report/topology/layout.ts';
 import {
@@ -9,26 +10,38 @@ import {
   type TopologyNode,
 } from '../../report/topology/model.ts';
 import { type Point, pathThrough, pointAlong, route } from '../../report/topology/route.ts';
-import { edgeShape, type Shape, shape, text } from '../../report/topology/shapes.ts';
+import { edgeShape, type Shape, shape } from '../../report/topology/shapes.ts';
 import type { ClientFrame, Frame } from '../frame-model.ts';
 import { cutsOf } from './diagram-cuts.ts';
+import { impairmentsOf, impairmentText } from './diagram-slow.ts';
 
 export interface LiveEdge {
   readonly edge: TopologyEdge;
   /** `idle` has no connection, `open` has one, and `flowing` carries traffic. */
   readonly state: 'idle' | 'open' | 'flowing';
   readonly isCut: boolean;
+  /** Null unless a fault degrades the link. */
+  readonly impairment: Impairment | null;
   /** Bytes of WAL that were sent and have not arrived. */
   readonly inFlight: number;
 }
 
-type Use = Omit<LiveEdge, 'isCut'>;
+type Use = Omit<LiveEdge, 'isCut' | 'impairment'>;
 
-/** Returns the edges to draw. Replication and connections follow the frame, not the scenario. */
+/**
+ * Returns the edges to draw. Replication and connections follow the frame, not the scenario.
+ * Without a frame, no edge can be cut.
+ */
 export function liveEdges(topology: Topology, frame: Frame | null): LiveEdge[] {
   const initial = topology.edges.filter(({ isDormant }) => !isDormant);
   if (frame === null)
-    return initial.map((edge) => ({ edge, state: 'open', isCut: false, inFlight: 0 }));
+    return initial.map((edge) => ({
+      edge: { ...edge, targets: null },
+      state: 'open',
+      isCut: false,
+      impairment: null,
+      inFlight: 0,
+    }));
   const nodes = new Map(
     topology.nodes.flatMap((node) => node.members.map((id) => [id, node] as const)),
   );
@@ -67,8 +80,9 @@ export function liveEdges(topology: Topology, frame: Frame | null): LiveEdge[] {
     kind === 'dcs'
       ? 2 * dcs.filter((member) => isCutBetween(nodes.get(from)!, member)).length >= dcs.length
       : isCutBetween(nodes.get(from)!, nodes.get(to)!);
+  const impairmentOf = impairmentsOf(topology, frame);
   return [...uses.values()]
-    .map((each) => ({ ...each, isCut: isCut(each.edge) }))
+    .map((each) => ({ ...each, isCut: isCut(each.edge), impairment: impairmentOf(each.edge) }))
     .sort((a, b) => Number(a.state !== 'idle') - Number(b.state !== 'idle'));
 }
 
@@ -100,7 +114,7 @@ export function edgeShapes(edges: readonly LiveEdge[], layout: Layout, flow: num
     edges.some(
       ({ edge, state }) => edge.from === id && edge.kind === 'connection' && state === 'flowing',
     );
-  return edges.map(({ edge, state, isCut, inFlight }) => {
+  return edges.map(({ edge, state, isCut, impairment, inFlight }) => {
     const points = route(
       layout,
       edge.kind,
@@ -117,16 +131,16 @@ export function edgeShapes(edges: readonly LiveEdge[], layout: Layout, flow: num
       extras.push(...cross(edge.kind === 'replication' ? [x, y] : nearEnd(points, edge)));
     else if (state === 'flowing')
       extras.push(shape('path', { d, class: 't-dots', 'stroke-dashoffset': (-flow).toFixed(1) }));
-    if (inFlight > 0 && !isCut) {
-      const [label, width] = points.length > 2 ? [' in flight', 140] : ['', 54];
-      extras.push(text(formatBytes(inFlight) + label, [x, y - 10], width, 13, 't-middle t-halo'));
-    }
-    const notes = [isCut && 'cut', inFlight > 0 && `${formatBytes(inFlight)} of WAL in flight`];
+    const notes = [
+      isCut && 'cut',
+      impairment && impairmentText(impairment),
+      inFlight > 0 && `${formatBytes(inFlight)} of WAL in flight`,
+    ];
     const label = [edge.label, ...notes.filter(Boolean)].join(', ');
     const drawn = edgeShape(
       { ...edge, label },
       points,
-      `t-${state} ${isBroken ? 't-cut' : ''}`,
+      `t-${state} ${isBroken ? 't-cut' : impairment ? 't-slow' : ''}`,
       extras,
     );
     if (edge.targets === null) return drawn;

@@ -1,6 +1,12 @@
 /** Draws a server's box: its role, WAL position, what it waits for, and its leader lease. */
 
-import { counted, formatBytes, formatSeconds } from '../../kernel/format.ts';
+import {
+  counted,
+  formatBytes,
+  formatCount,
+  formatSeconds,
+  significant,
+} from '../../kernel/format.ts';
 import { SECOND } from '../../kernel/time.ts';
 import { formatLsn } from '../../postgres/lsn.ts';
 import type { Box } from '../../report/topology/layout.ts';
@@ -21,23 +27,38 @@ const BADGES: Readonly<Record<string, string>> = {
   'shutting down': 'stopping',
   'shut down': 'stopped',
 };
-const NOTE_LINES = 3;
+const HEAD_HEIGHT = 59;
+const LINE_HEIGHT = 17;
 /** The least WAL that a full bar stands for, so that a lag of a few records looks small. */
 const SMALLEST_SPAN = 256 * 1024;
 
-export function serverLook(node: TopologyNode, box: Box, frame: Frame, time: number): Look {
+/** Returns the height of a server's box with `lines` lines of text under its WAL bar. */
+export function serverHeight(lines: number): number {
+  return HEAD_HEIGHT + lines * LINE_HEIGHT;
+}
+
+/** `slowness` names the fault that slows the server; null if there is none. */
+export function serverLook(
+  node: TopologyNode,
+  box: Box,
+  frame: Frame,
+  time: number,
+  slowness: string | null,
+): Look {
   const server = frame.servers.find(({ name }) => name === node.id)!;
   if (node.isPassive && server.state === 'shut down') {
-    const lines: Line[] = [['passive standby'], ['Postgres starts on failover']];
+    const lines: Line[] = [['passive standby'], ['starts on failover']];
     return { style: 't-standby', content: caption(node.label, lines, box) };
   }
   const { width, height } = box;
   const isServing = server.state === 'primary' || server.state === 'hot standby';
-  const badge = (isServing ? server.role : (BADGES[server.state] ?? server.state)).toUpperCase();
+  const badge = isServing ? server.role : (BADGES[server.state] ?? server.state);
   const space = width - 2 * PADDING;
-  const badgeWidth = Math.min(104, 16 + badge.length * 9.5);
+  const badgeWidth = Math.min(96, 14 + badge.length * 8);
   const lsn = formatLsn(server.replayed ?? server.inserted);
-  const notes = isServing ? notesOf(server, frame).slice(0, NOTE_LINES) : [];
+  const lease = leaseShapes(node, frame, time, space, height);
+  const lines = (height - HEAD_HEIGHT) / LINE_HEIGHT - (lease.length > 0 ? 1 : 0);
+  const notes = isServing ? notesOf(server, frame, slowness).slice(0, lines) : [];
   const style = [
     isServing ? `t-${server.role}` : 't-down',
     server.isSplitBrain ? 't-split' : '',
@@ -46,53 +67,62 @@ export function serverLook(node: TopologyNode, box: Box, frame: Frame, time: num
   return {
     style: style.join(' '),
     content: [
-      text(node.label, [PADDING, 26], space - badgeWidth - 4, 19, 't-name'),
+      text(node.label, [PADDING, 20], space - badgeWidth - 4, 16, 't-name'),
       shape('rect', {
         x: width - PADDING - badgeWidth,
-        y: 9,
+        y: 6,
         width: badgeWidth,
-        height: 22,
-        rx: 11,
+        height: 19,
+        rx: 9,
         class: 't-badge',
       }),
       text(
         badge,
-        [width - PADDING - badgeWidth / 2, 24.5],
+        [width - PADDING - badgeWidth / 2, 20],
         badgeWidth - 8,
-        13,
-        't-name t-middle t-badge-text',
+        14,
+        't-middle t-badge-text',
       ),
-      text(`timeline ${server.timeline}`, [PADDING, 49], space / 2, 14, 't-faint'),
-      text(lsn, [width - PADDING, 49], space / 2, 14, 't-end'),
+      text(`timeline ${server.timeline}`, [PADDING, 40], space / 2 + 2, 14, 't-faint'),
+      text(lsn, [width - PADDING, 40], space / 2, 14, 't-end'),
       positionBar(server, frame, space),
-      ...notes.map(([note, kind], i) => text(note, [PADDING, 86 + 19 * i], space, 14.5, kind)),
-      ...leaseShapes(node, frame, time, space, height),
+      ...notes.map(([note, kind], i) =>
+        text(note, [PADDING, serverHeight(i + 1) - 7], space, 14, kind),
+      ),
+      ...lease,
     ],
   };
 }
 
 /** Returns what is worth saying about a running server, the most urgent first. */
-function notesOf(server: ServerFrame, frame: Frame): Line[] {
-  const { waitingCommits, cancelled, horizon, deadTuples } = server;
+function notesOf(server: ServerFrame, frame: Frame, slowness: string | null): Line[] {
+  const { waitingCommits, cancelled, horizon, deadTuples, walPerSecond, statementsPerSecond } =
+    server;
+  const isPrimary = server.role === 'primary';
+  const dead = isPrimary && deadTuples > 0 && counted(Math.round(deadTuples), 'dead tuple');
+  const inFlight = server.stream?.inFlight ?? 0;
   const isHeld = horizon !== null && horizon.age >= SECOND;
   const cancellations: Line = [
     `${counted(cancelled, 'query', 'queries')} cancelled`,
     server.hasJustCancelled ? 't-bad' : '',
   ];
   const notes: (Line | false)[] = [
+    slowness !== null && [slowness, 't-warn'],
+    frame.longTransactions.some((each) => each.server === server.name && each.blocksReplay) && [
+      'replay is blocked',
+      't-bad',
+    ],
     server.role === 'standby' && lagLine(server, frame),
-    waitingCommits > 0 && [`${counted(waitingCommits, 'commit')} in SyncRep`, 't-warn'],
+    waitingCommits > 0 && [`${counted(waitingCommits, 'commit')} waiting`, 't-warn'],
     cancelled > 0 && cancellations,
-    isHeld && [
-      `xmin ${horizon.xmin} held ${formatSeconds(Math.floor(horizon.age / SECOND))}`,
-      't-warn',
-    ],
+    isHeld && [`xmin held for ${formatSeconds(Math.floor(horizon.age / SECOND))}`, 't-warn'],
+    isHeld && dead !== false && [dead, 't-warn'],
     isHeld && [`by ${horizon.holder}`, 't-warn'],
-    server.isCheckpointing && [
-      server.role === 'primary' ? 'checkpoint running' : 'restartpoint running',
-    ],
-    server.role === 'primary' &&
-      deadTuples > 0 && [counted(Math.round(deadTuples), 'dead tuple'), 't-faint'],
+    server.isCheckpointing && [isPrimary ? 'checkpoint running' : 'restartpoint running'],
+    inFlight > 0 && [`${formatBytes(inFlight)} in flight`],
+    isPrimary && walPerSecond > 0 && [`WAL ${formatBytes(Math.round(walPerSecond))}/s`],
+    statementsPerSecond > 0 && [`${formatRate(statementsPerSecond)} statements/s`],
+    !isHeld && dead !== false && [dead, 't-faint'],
     [counted(server.connections, 'connection'), 't-faint'],
   ];
   return notes.filter((note) => note !== false);
@@ -124,9 +154,9 @@ function positionBar(server: ServerFrame, { servers }: Frame, width: number): Sh
     const share = Math.max(0, 1 - (end - lsn) / span);
     return shape('rect', {
       x: PADDING,
-      y: 56,
+      y: 45,
       width: (width * share).toFixed(1),
-      height: 11,
+      height: 8,
       rx: 3,
       class: style,
     });
@@ -153,20 +183,20 @@ function leaseShapes(
   width: number,
   height: number,
 ): Shape[] {
-  const y = height - 12;
+  const y = height - 7;
   const lease = frame.leases.find(({ holder }) => holder === node.id);
   const isHostDown = Object.hasOwn(frame.hosts, node.hosts[0]!);
   const agent = isHostDown ? undefined : frame.daemons[node.agentTarget ?? ''];
   const agentNote = agent && `${node.agentTarget!.slice(node.id.length + 1)} ${agent}`;
   if (!lease || lease.ttl === null || lease.expiresAt === null) {
-    if (agentNote) return [text(agentNote, [PADDING, y], width, 14.5, 't-bad')];
-    return lease ? [text('leader', [PADDING, y], width, 14.5, 't-name')] : [];
+    if (agentNote) return [text(agentNote, [PADDING, y], width, 14, 't-bad')];
+    return lease ? [text('leader', [PADDING, y], width, 14, 't-name')] : [];
   }
   const left = Math.min(lease.ttl, Math.max(0, lease.expiresAt - time));
   const share = left / lease.ttl;
-  const label = text(`lease ${Math.ceil(left / SECOND)} s`, [PADDING, y], 84, 14.5, 't-name');
+  const label = text(`lease ${Math.ceil(left / SECOND)} s`, [PADDING, y], 84, 14);
   if (agentNote)
-    return [label, text(agentNote, [PADDING + width, y], width - 88, 14.5, 't-bad t-end')];
+    return [label, text(agentNote, [PADDING + width, y], width - 88, 14, 't-bad t-end')];
   const bar = { x: PADDING + 88, y: y - 10, height: 11, rx: 3 };
   const style = `t-fill ${share < 0.3 ? 't-expiring' : 't-lease'}`;
   return [
@@ -174,4 +204,8 @@ function leaseShapes(
     shape('rect', { width: width - 88, class: 't-track', ...bar }),
     shape('rect', { width: ((width - 88) * share).toFixed(1), class: style, ...bar }),
   ];
+}
+
+export function formatRate(perSecond: number): string {
+  return formatCount(perSecond >= 1 ? Math.round(perSecond) : significant(perSecond, 1));
 }

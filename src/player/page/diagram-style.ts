@@ -1,12 +1,20 @@
 /** The CSS that the animated diagram adds to `TOPOLOGY_CSS`. */
 export const DIAGRAM_CSS = `
-:where(svg.topology-live) { max-width: 100%; height: auto; user-select: none; }
-.topology .t-warn { fill: var(--t-warn); font-weight: 600; }
-.topology .t-bad { fill: var(--bad); font-weight: 600; }
+:where(svg.topology-live) { user-select: none; }
+.t-pannable { cursor: grab; touch-action: none; }
+.topology .t-warn { fill: var(--t-warn); }
+.topology .t-bad { fill: var(--bad); }
 .t-badge { fill: var(--t-color); } .topology .t-badge-text { fill: var(--paper); }
 .t-track { fill: var(--rule); } .t-fill { fill: var(--t-color); } .t-pale { opacity: .4; }
 .t-lease { fill: var(--good); } .t-expiring { fill: var(--bad); }
 .t-waiter { fill: var(--t-warn); } .t-queueing { --t-color: var(--t-warn); }
+.t-in-quorum { --t-color: var(--good); } .t-no-quorum { --t-color: var(--bad); }
+.topology :is(.t-slow, .t-long) { --t-color: var(--t-warn); }
+.t-node:where(.t-in-quorum, .t-no-quorum) .t-box { stroke-width: 2;
+  fill: color-mix(in srgb, var(--t-color) 12%, var(--paper)); }
+.t-node:is(.t-slow, .t-long) .t-box { stroke-width: 4;
+  fill: color-mix(in srgb, orange 22%, var(--paper)); }
+.t-edge.t-slow .t-line { stroke-width: 5; }
 .t-node.t-down .t-box { fill: var(--rule); stroke: var(--bad); stroke-width: 2;
   stroke-dasharray: 7 4; }
 .t-down .t-badge { fill: var(--bad); }
@@ -23,12 +31,6 @@ export const DIAGRAM_CSS = `
   stroke-dasharray: 0 26; pointer-events: none; }
 .t-replication-link .t-dots { stroke-width: 9; stroke-dasharray: 0 20; }
 .t-hit { fill: none; stroke: transparent; stroke-width: 14; }
-.topology .t-halo { fill: var(--t-wal); font-weight: 600; stroke: var(--paper); stroke-width: 3;
-  paint-order: stroke; }
-.t-risk rect { fill: none; } .topology .t-risk text { fill: var(--t-warn); }
-.t-loss rect { fill: color-mix(in srgb, var(--bad) 14%, var(--paper)); }
-.topology .t-loss text { fill: var(--bad); }
-.t-alarm rect { fill: var(--bad); } .topology .t-alarm text { fill: var(--paper); }
 .topology [role=button] { cursor: pointer; outline: none; }
 .t-node[role=button]:hover .t-box { stroke-width: 4; }
 .t-node[role=button]:focus-visible .t-box { stroke: var(--ink); stroke-width: 5; }

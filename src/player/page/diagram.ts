@@ -1,12 +1,14 @@
 /** The player's animated topology diagram. */
-import { type Layout, layOut } from '../../report/topology/layout.ts';
+import type { Layout } from '../../report/topology/layout.ts';
 import type { Topology, TopologyEdge, TopologyNode } from '../../report/topology/model.ts';
 import { legend, type Shape, shape, zoneShapes } from '../../report/topology/shapes.ts';
 import { TOPOLOGY_CSS } from '../../report/topology/style.ts';
 import type { Frame } from '../frame-model.ts';
+import { Camera } from './diagram-camera.ts';
 import { partitionWalls } from './diagram-cuts.ts';
 import { edgeShapes, liveEdges } from './diagram-edges.ts';
-import { BANNER_HEIGHT, banner, heightOf, nodeShapes } from './diagram-nodes.ts';
+import { bestLayout, leastHeight } from './diagram-layout.ts';
+import { nodeShapes } from './diagram-nodes.ts';
 import { DIAGRAM_CSS } from './diagram-style.ts';
 
 export interface DiagramCallbacks {
@@ -24,8 +26,11 @@ let styleSheet: CSSStyleSheet | null = null;
 
 export class Diagram {
   private readonly svg = document.createElementNS(SVG, 'svg');
+  readonly camera = new Camera(this.svg);
+  private readonly container: HTMLElement;
   private readonly topology: Topology;
-  private readonly resizes = new ResizeObserver(([entry]) => this.fit(entry!.contentRect));
+  /** Resizing the container from inside its observer would be reported as an error. */
+  private readonly resizes = new ResizeObserver(() => requestAnimationFrame(() => this.fit()));
   private layout: Layout;
   private frame: Frame | null = null;
   private readonly callbacks: DiagramCallbacks;
@@ -35,19 +40,21 @@ export class Diagram {
   private updatedAt = 0;
   private flow = 0;
 
-  /** The page must give `container` a size that does not depend on the diagram. */
-  constructor(container: Element, topology: Topology, callbacks: DiagramCallbacks = {}) {
+  /** The page sizes `container`, whose `--least-height` is the height needed at full scale. */
+  constructor(container: HTMLElement, topology: Topology, callbacks: DiagramCallbacks = {}) {
     this.topology = topology;
+    this.container = container;
     this.callbacks = callbacks;
     this.layout = bestLayout(topology, container.getBoundingClientRect());
     adoptStyleSheet();
+    this.svg.classList.add('topology', 'topology-live');
     this.svg.addEventListener('click', (event) => this.choose(event));
     this.svg.addEventListener('keydown', (event) => {
       if (event.key === 'Enter' || event.key === ' ') this.choose(event);
     });
     container.append(this.svg);
     this.resizes.observe(container);
-    this.update(null, 0);
+    this.fit();
   }
 
   /** Shows the latest frame at or before `time`, in nanoseconds. Null shows the bare topology. */
@@ -59,19 +66,16 @@ export class Diagram {
     [this.frame, this.time, this.updatedAt] = [frame, time, now];
     const edges = liveEdges(topology, frame);
     this.edges = edges.map(({ edge }) => edge);
-    const { shapes, width, height } = legend(topology.edges, layout);
+    const { shapes } = legend(topology.edges, layout);
     const attributes = {
-      class: 'topology topology-live',
-      viewBox: `-2 ${-BANNER_HEIGHT} ${width + 4} ${height + BANNER_HEIGHT}`,
-      width: Math.round(width * 1.4),
+      tabindex: 0,
       role: 'group',
       'aria-label': 'Topology',
     };
     const next = shape('svg', attributes, [
       shape('g', {}, [...zoneShapes(layout), ...shapes]),
       shape('g', {}, partitionWalls(topology, layout, frame)),
-      shape('g', { class: 't-banner' }, banner(frame, width)),
-      shape('g', {}, nodeShapes(topology, layout, frame, time)),
+      shape('g', {}, nodeShapes(topology, layout, frame, time, edges)),
       shape('g', {}, edgeShapes(edges, layout, this.flow)),
     ]);
     patch(this.svg, this.drawn, next);
@@ -83,12 +87,18 @@ export class Diagram {
     this.svg.remove();
   }
 
-  private fit(space: DOMRectReadOnly): void {
-    const layout = bestLayout(this.topology, space);
-    if (layout.width === this.layout.width) return;
-    this.layout = layout;
-    // Resizing the container from inside its observer would be reported as an error.
-    requestAnimationFrame(() => this.update(this.frame, this.time));
+  private fit(): void {
+    const { topology, container } = this;
+    if (!this.svg.isConnected) return;
+    container.style.setProperty(
+      '--least-height',
+      `${leastHeight(topology, container.clientWidth)}px`,
+    );
+    const space = container.getBoundingClientRect();
+    this.layout = bestLayout(topology, space);
+    const leastScale = Number(getComputedStyle(container).getPropertyValue('--least-scale'));
+    this.camera.resize(legend(topology.edges, this.layout), space, leastScale);
+    this.update(this.frame, this.time);
   }
 
   private choose(event: Event): void {
@@ -101,15 +111,6 @@ export class Diagram {
     if (node) this.callbacks.onNode?.(node, element);
     else if (edge) this.callbacks.onEdge?.(edge, element);
   }
-}
-
-/** Returns the layout that can be drawn largest in `space`. */
-function bestLayout(topology: Topology, space: DOMRectReadOnly): Layout {
-  const scaleOf = ({ width, height }: Layout) =>
-    Math.min(space.width / width, space.height / (height + 2 * BANNER_HEIGHT));
-  return [6, 4, 3, 2]
-    .map((across) => layOut(topology, (node) => heightOf(node, topology), across))
-    .reduce((best, each) => (scaleOf(each) > scaleOf(best) ? each : best));
 }
 
 function adoptStyleSheet(): void {

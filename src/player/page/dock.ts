@@ -4,9 +4,13 @@ import { useEffect, useState } from 'preact/hooks';
 import { Charts } from './charts.ts';
 import { EventLog } from './event-log.ts';
 import type { Playback } from './playback.ts';
+import { usePresenting } from './presenting.ts';
 import { Settings } from './settings.ts';
 import { Transport } from './transport.ts';
 import { button, Panel } from './widgets.ts';
+
+/** While presenting, a lesson's chart stays open under diagrams of at most this many nodes. */
+const MOST_NODES_WITH_CHART = 3;
 
 interface DockProps {
   readonly playback: Playback;
@@ -20,11 +24,16 @@ interface DockProps {
 
 /** Hiding the panels enlarges the diagrams. They come back when the run first ends. */
 export function Dock({ playback, firstPanel, chart, suggestion }: DockProps) {
-  const [isHidden, setHidden] = useState(false);
-  useEffect(() => setHidden(false), [playback.hasEnded]);
+  const isPresenting = usePresenting();
+  const isSmall = playback.sides.every(
+    ({ recording }) => recording && recording.start.topology.nodes.length <= MOST_NODES_WITH_CHART,
+  );
+  const startsHidden = isPresenting && !playback.hasEnded && !(chart && isSmall);
+  const [isHidden, setHidden] = useState(startsHidden);
+  useEffect(() => setHidden(startsHidden), [playback.hasEnded, startsHidden]);
   const details = {
     Events: () => h(EventLog, { playback }),
-    Charts: () => h(Charts, { playback, first: chart }),
+    Charts: () => h(Charts, { playback, first: chart, key: String(isPresenting) }),
   };
   const toggle = button(isHidden ? 'Show panels' : 'Hide panels', () => setHidden(!isHidden), {
     class: 'toggle',

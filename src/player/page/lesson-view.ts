@@ -7,6 +7,7 @@ import { Answer, Suggestion } from './answer.ts';
 import { Narration } from './caption.ts';
 import { Dock } from './dock.ts';
 import type { Playback } from './playback.ts';
+import { PresentButton } from './presenting.ts';
 import { Results } from './results.ts';
 import { saveButton } from './settings.ts';
 import type { Side } from './side.ts';
@@ -81,6 +82,7 @@ function header({ lessons, scenarios }: PlayerData, lesson: Lesson) {
       ],
       scenarios.length === 1 && h('a', { href: EXPLORE_FRAGMENT }, 'Explore'),
     ),
+    h(PresentButton, null),
   );
 }
 

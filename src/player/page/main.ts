@@ -3,14 +3,17 @@ import { h, render } from 'preact';
 import { readPlayerData } from '../client.ts';
 import { ROOT_ID } from '../protocol.ts';
 import { Course } from './course.ts';
+import { listenForPresenting } from './presenting.ts';
 import { ScenarioView } from './scenario-view.ts';
 import './player.css';
 import './transport.css';
 import './dock.css';
 import './course.css';
 import './designs.css';
+import './presenting.css';
 
 const data = readPlayerData();
 const root = document.getElementById(ROOT_ID)!;
+listenForPresenting();
 root.replaceChildren();
 render(data.lessons.length > 0 ? h(Course, { data }) : h(ScenarioView, { data }), root);

@@ -29,11 +29,16 @@ export class Recording {
     if (reply.kind === 'frames') {
       for (const frame of reply.frames) this.frames.push(frame);
       this.moments = reply.moments;
-      if (reply.events.length > 0) this.events = this.events.concat(reply.events);
+      const added = [...reply.events, ...reply.frames.flatMap((frame) => frame.events)];
+      if (added.length > 0) this.events = this.events.concat(added).sort((a, b) => a.t - b.t);
     } else if (reply.kind === 'finished') {
       this.result = reply.result;
       const { events, marks = [] } = reply.result;
-      this.events = [...events, ...marks.flatMap(checkpointEvents)].sort((a, b) => a.t - b.t);
+      const derived = [
+        ...marks.flatMap(checkpointEvents),
+        ...this.frames.flatMap((frame) => frame.events),
+      ];
+      this.events = [...events, ...derived].sort((a, b) => a.t - b.t);
     } else if (reply.kind === 'problems') this.problems = reply.problems;
   }
 

@@ -3,6 +3,7 @@ import { type ComponentChildren, h } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { PlayerData } from '../protocol.ts';
 import { Dock } from './dock.ts';
+import { PresentButton } from './presenting.ts';
 import { Results } from './results.ts';
 import { saveButton } from './settings.ts';
 import type { Side, SideOptions } from './side.ts';
@@ -67,6 +68,7 @@ export function ScenarioView({ data, speed, nav }: ScenarioProps) {
       h('h1', { title }, title),
       nav,
       button('Side by side', toggleSecond, { 'aria-pressed': sides.length > 1 }),
+      h(PresentButton, null),
     ),
     h('div', { class: 'stage' }, sides.map(sideView)),
     h(Dock, { playback, firstPanel: h(Panel, { views, preferred }) }),

@@ -1,14 +1,18 @@
-/** One side of the stage: its name, live figures and diagram. */
+/** One side of the stage: its name, diagram, causes and live figures. */
 import { type ComponentChildren, h } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { formatSeconds } from '../../kernel/format.ts';
+import { toSeconds } from '../../kernel/time.ts';
 import type { Topology } from '../../report/topology/model.ts';
 import { formatValue } from '../../report/units.ts';
 import type { Frame } from '../frame-model.ts';
 import { Diagram } from './diagram.ts';
+import { causeList } from './diagram-causes.ts';
+import { commitSteps } from './diagram-commit.ts';
 import { edgeOffers, FaultMenu, type Menu, nodeOffers } from './fault-menu.ts';
 import type { Playback } from './playback.ts';
 import type { Side } from './side.ts';
-import { badge, problemList } from './widgets.ts';
+import { badge, button, problemList } from './widgets.ts';
 
 interface SideProps {
   readonly playback: Playback;
@@ -30,9 +34,13 @@ export function SideView({ playback, side, heading, isConcealed = false }: SideP
     h('div', { class: 'side-head' }, sides.length > 1 && badge(sides.indexOf(side)), heading),
     problemList(problems),
     recording
-      ? h(DiagramView, { topology: recording.start.topology, frame, time, isConcealed, setMenu })
+      ? h(DiagramView, { topology: recording.start.topology, frame, time, setMenu })
       : h('p', { class: 'drawing why' }, problems.length > 0 ? '' : 'Starting the simulator…'),
-    !isConcealed && liveFigures(frame),
+    !isConcealed && [
+      recording && causeList(recording.start.topology, frame),
+      sides.some((each) => each.recording?.frames.at(-1)?.commit) && commitSteps(frame),
+      liveFigures(frame),
+    ],
     menu && h(FaultMenu, { playback, side, menu, onClose: () => setMenu(null) }),
   );
 }
@@ -40,14 +48,16 @@ export function SideView({ playback, side, heading, isConcealed = false }: SideP
 function liveFigures(frame: Frame | null) {
   const figure = (label: string, text: string, isBad = false) =>
     h('span', { class: isBad ? 'bad' : '' }, h('b', null, text), ` ${label}`);
-  const waiting = frame?.servers.reduce((sum, server) => sum + server.waitingCommits, 0);
+  const latency = (key: 'p50' | 'p99') =>
+    frame?.latency ? formatSeconds(toSeconds(frame.latency[key])) : '–';
   const count = (value?: number) => formatValue(value && Math.round(value), 'count');
   return h(
     'p',
-    { class: 'live' },
-    figure('transactions/s', count(frame?.tps)),
+    { class: 'live', title: 'The transactions of all clients in the last second' },
+    figure('tps', count(frame?.tps)),
     figure('errors/s', formatValue(frame?.errorsPerSecond, 'count'), !!frame?.errorsPerSecond),
-    figure('commits waiting for a standby', count(waiting)),
+    figure('median latency', latency('p50')),
+    figure('p99', latency('p99')),
   );
 }
 
@@ -55,11 +65,10 @@ interface DiagramProps {
   readonly topology: Topology;
   readonly frame: Frame | null;
   readonly time: number;
-  readonly isConcealed: boolean;
   readonly setMenu: (menu: Menu) => void;
 }
 
-function DiagramView({ topology, frame, time, isConcealed, setMenu }: DiagramProps) {
+function DiagramView({ topology, frame, time, setMenu }: DiagramProps) {
   const container = useRef<HTMLDivElement>(null);
   const diagram = useRef<Diagram | null>(null);
   useLayoutEffect(() => {
@@ -74,5 +83,20 @@ function DiagramView({ topology, frame, time, isConcealed, setMenu }: DiagramPro
     return () => drawn.destroy();
   }, [topology]);
   useLayoutEffect(() => diagram.current!.update(frame, time * 1e9), [topology, frame, time]);
-  return h('div', { ref: container, class: 'drawing', inert: isConcealed });
+  const control = (text: string, name: string, key: string) =>
+    button(text, () => diagram.current!.camera.press(key), {
+      'aria-label': name,
+      title: `${name} (${key} in the diagram)`,
+    });
+  return h(
+    'div',
+    { ref: container, class: 'drawing' },
+    h(
+      'div',
+      { class: 'zoom' },
+      control('−', 'Zoom out', '-'),
+      control('+', 'Zoom in', '+'),
+      control('Fit', 'Fit the diagram', '0'),
+    ),
+  );
 }

@@ -54,7 +54,7 @@ function listenToKeys(playback: Playback): () => void {
 }
 
 /** Whether the key is for the browser, a field, a dialog or the focused button. */
-function belongsElsewhere(event: KeyboardEvent): boolean {
+export function belongsElsewhere(event: KeyboardEvent): boolean {
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return true;
   const within = (selector: string) =>
     event.target instanceof Element && event.target.closest(selector) !== null;

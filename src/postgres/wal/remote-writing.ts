@@ -15,7 +15,7 @@ import type { Wal } from './wal.ts';
 import { type WalOwner, WalWriting } from './writing.ts';
 
 export class RemoteWriting extends WalWriting {
-  private readonly store: RemoteWalStore;
+  readonly store: RemoteWalStore;
   /** The server's current life as the writer; null while it is not the writer. */
   private writer: LogWriter | null = null;
   private isOpen = false;

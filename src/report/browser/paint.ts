@@ -3,7 +3,7 @@ import uPlot from 'uplot';
 import type { Chart, Line, Mark } from '../charts/spec.ts';
 import { colourOf, MARKS, symbolOf } from './styles.ts';
 
-export const FONT = '11px system-ui, sans-serif';
+const FONT_SIZE = 11;
 /** The height of a lane of marks above the plot, in CSS pixels. */
 export const LANE = 8;
 
@@ -71,12 +71,22 @@ export function paintPoints(plot: uPlot, line: Line, alpha: number): void {
   });
 }
 
+/** Returns the factor by which the page's `--chart-font-size` enlarges the text of plots. */
+export function textScale(): number {
+  const size = getComputedStyle(document.documentElement).getPropertyValue('--chart-font-size');
+  return Number(size) / FONT_SIZE || 1;
+}
+
+export function font(): string {
+  return `${Math.round(FONT_SIZE * textScale())}px system-ui, sans-serif`;
+}
+
 export function paintLimits(plot: uPlot, limits: NonNullable<Chart['limits']>): void {
   const { ctx } = plot;
   inPlot(plot, (width, height) => {
     ctx.strokeStyle = ctx.fillStyle = colour('--bad');
     ctx.setLineDash([5, 3]);
-    Object.assign(ctx, { font: FONT, textAlign: 'left', textBaseline: 'bottom' });
+    Object.assign(ctx, { font: font(), textAlign: 'left', textBaseline: 'bottom' });
     for (const { y: value, text } of limits) {
       const y = plot.valToPos(value, 'y');
       ctx.stroke(new Path2D(`M0 ${y}H${width}`));

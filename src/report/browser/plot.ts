@@ -17,13 +17,14 @@ import {
 } from './axes.ts';
 import {
   colour,
-  FONT,
+  font,
   LANE,
   lanesOf,
   paintLimits,
   paintMarks,
   paintPoints,
   pathsOf,
+  textScale,
 } from './paint.ts';
 import { colourOf, dashOf } from './styles.ts';
 
@@ -101,7 +102,7 @@ export function createPlot(
       x: { time: false, distr: isLogX ? LOG : LINEAR, range: () => [...x.range] },
       y: { ...distributionOf(y, isLog), range: () => [...y.range] },
     },
-    axes: [xAxis(chart, x.ticks, width), { ...axisOf(y.ticks), size: 66 }],
+    axes: [xAxis(chart, x.ticks, width), { ...axisOf(y.ticks), size: 66 * textScale() }],
     series: [{}, ...lines.map((line) => seriesOf(chart, line, view))],
     cursor: {
       show: onSelect !== null,
@@ -164,7 +165,7 @@ function seriesOf(chart: Chart, line: Line, view: View): uPlot.Series {
 
 function axisOf(ticks: readonly Tick[]): uPlot.Axis {
   return {
-    font: FONT,
+    font: font(),
     stroke: () => colour('--faint'),
     grid: { stroke: () => colour('--rule'), width: 0.6 },
     ticks: { show: false },
@@ -184,7 +185,7 @@ function xAxis({ x }: Chart, ticks: readonly Tick[], width: number): uPlot.Axis 
   const isSlanted = x.kind === 'category' && (longest + 6) * ticks.length > width - 86;
   return {
     ...axisOf(ticks),
-    ...(x.kind !== 'time' && { label: x.label, labelFont: FONT, labelSize: 16 }),
+    ...(x.kind !== 'time' && { label: x.label, labelFont: font(), labelSize: 16 }),
     // Points on the axis need room above the labels.
     gap: x.kind === 'time' ? 5 : 11,
     size: isSlanted ? 24 + longest / 2 : 26,
@@ -192,7 +193,7 @@ function xAxis({ x }: Chart, ticks: readonly Tick[], width: number): uPlot.Axis 
     values: (plot) => {
       let free = -Infinity;
       return texts.map((text, i) => {
-        const half = isSlanted ? 12 : (CHARACTER_WIDTH * text.length) / 2 + 2;
+        const half = isSlanted ? 12 : (textScale() * CHARACTER_WIDTH * text.length) / 2 + 2;
         const at = plot.valToPos(ticks[i]!.value, 'x');
         if (at - half < free) return null;
         free = at + half;

@@ -20,17 +20,30 @@ export interface Layout {
   readonly width: number;
   readonly height: number;
   readonly zones: readonly (Rectangle & { readonly name: string; readonly label: string })[];
+  readonly spacing: Spacing;
   /** By node id. */
   readonly boxes: ReadonlyMap<string, Box>;
 }
 
-const NODE_WIDTH = 216;
-const ROW_GAP = 42;
-const COLUMN_GAP = 56;
+export interface Spacing {
+  readonly nodeWidth: number;
+  readonly rowGap: number;
+  readonly columnGap: number;
+  readonly zoneGap: number;
+  readonly zoneHeader: number;
+  /** Whether two storage nodes share the width of one node. */
+  readonly pairsStorage: boolean;
+}
+
+export const WIDE_SPACING: Spacing = {
+  nodeWidth: 216,
+  rowGap: 42,
+  columnGap: 56,
+  zoneGap: 12,
+  zoneHeader: 30,
+  pairsStorage: true,
+};
 const STORAGE_GAP = 8;
-const ZONE_PADDING = 22;
-const ZONE_GAP = COLUMN_GAP - 2 * ZONE_PADDING;
-const ZONE_HEADER = 30;
 
 /** Tiers from top to bottom. Within one, a node is below those that connect to it. */
 const TIERS: Readonly<Record<NodeKind, number>> = {
@@ -52,60 +65,67 @@ export function layOut(
   topology: Topology,
   heightOf: (node: TopologyNode) => number,
   across = 4,
+  spacing = WIDE_SPACING,
 ): Layout {
+  const { nodeWidth, rowGap, columnGap, zoneGap, zoneHeader } = spacing;
   const tiers = tiersOf(topology);
   const widest = Math.max(1, Math.floor(across / topology.zones.length));
   let x = 0;
   const columns = topology.zones.map(({ name }) => {
     const cells = tiers.map((tier) => tier.filter(({ zone }) => zone === name));
-    const wanted = Math.max(1, ...cells.map((cell) => Math.ceil(cell.length / perSlot(cell))));
+    const wanted = Math.max(
+      1,
+      ...cells.map((cell) => Math.ceil(cell.length / perSlot(cell, spacing))),
+    );
     const most = wanted > 2 ? Math.max(2, widest) : widest;
     const slots = Math.ceil(wanted / Math.ceil(wanted / most));
-    const width = slots * (NODE_WIDTH + COLUMN_GAP) - ZONE_GAP;
-    x += width + ZONE_GAP;
-    return { x: x - width - ZONE_GAP, width, cells, slots };
+    const width = slots * (nodeWidth + columnGap) - zoneGap;
+    x += width + zoneGap;
+    return { x: x - width - zoneGap, width, cells, slots };
   });
   const boxes = new Map<string, Box>();
-  let y = ZONE_HEADER;
+  let y = zoneHeader;
   let row = 0;
   tiers.forEach((_, tier) => {
     for (let line = 0; ; line++) {
       const lines = columns.map(({ cells, slots }) => {
-        const count = slots * perSlot(cells[tier]!);
+        const count = slots * perSlot(cells[tier]!, spacing);
         return cells[tier]!.slice(line * count, (line + 1) * count);
       });
       if (lines.flat().length === 0) break;
       const height = Math.max(...lines.flat().map(heightOf));
       lines.forEach((nodes, i) => {
-        for (const [id, left, width] of centred(nodes, columns[i]!))
+        for (const [id, left, width] of centred(nodes, columns[i]!, spacing))
           boxes.set(id, { x: left, y, width, height, row });
       });
-      y += height + ROW_GAP;
+      y += height + rowGap;
       row++;
     }
   });
   // Only servers have edges within a row, which run below it.
-  if (tiers.at(-1)![0]!.kind !== 'server' || tiers.at(-1)!.length < 3) y -= ROW_GAP - 16;
+  if (tiers.at(-1)![0]!.kind !== 'server' || tiers.at(-1)!.length < 3)
+    y -= Math.round(0.62 * rowGap);
   const hasRegions = new Set(topology.zones.map(({ region }) => region)).size > 1;
   const zones = topology.zones.map(({ name, region }, i) => {
     const label = hasRegions && region !== name ? `${region} / ${name}` : `zone ${name}`;
     return { name, label, x: columns[i]!.x, y: 0, width: columns[i]!.width, height: y };
   });
-  return { width: x - ZONE_GAP, height: y, zones, boxes };
+  return { width: x - zoneGap, height: y, zones, spacing, boxes };
 }
 
-/** Storage nodes have half the width of the others. */
-function perSlot(cell: readonly TopologyNode[]): number {
-  return cell[0]?.kind === 'storage' ? 2 : 1;
+function perSlot(cell: readonly TopologyNode[], { pairsStorage }: Spacing): number {
+  return pairsStorage && cell[0]?.kind === 'storage' ? 2 : 1;
 }
 
 function centred(
   nodes: readonly TopologyNode[],
   column: { readonly x: number; readonly width: number },
+  spacing: Spacing,
 ): [id: string, x: number, width: number][] {
-  const isHalf = perSlot(nodes) === 2;
-  const width = isHalf ? (NODE_WIDTH + 16 - STORAGE_GAP) / 2 : NODE_WIDTH;
-  const gap = isHalf ? STORAGE_GAP : COLUMN_GAP;
+  const { nodeWidth, columnGap } = spacing;
+  const isHalf = perSlot(nodes, spacing) === 2;
+  const width = isHalf ? (nodeWidth + 16 - STORAGE_GAP) / 2 : nodeWidth;
+  const gap = isHalf ? STORAGE_GAP : columnGap;
   const left = column.x + (column.width - nodes.length * (width + gap) + gap) / 2;
   return nodes.map(({ id }, i) => [id, left + i * (width + gap), width]);
 }

@@ -1,5 +1,5 @@
 /** Routes edges through the gaps between the boxes of a layout. */
-import type { Box, Layout } from './layout.ts';
+import { type Box, type Layout, WIDE_SPACING } from './layout.ts';
 import type { EdgeKind } from './model.ts';
 
 export type Point = readonly [x: number, y: number];
@@ -7,7 +7,7 @@ export type Point = readonly [x: number, y: number];
 /**
  * Each kind of edge has its own lanes, so that lines of different kinds do not coincide: the
  * distance below a row, the offset from a box's centre as a share of its width, and the clearance
- * beside a box.
+ * beside a box. The distances are those of `WIDE_SPACING`, and shrink with the gaps.
  */
 const LANES: Readonly<Record<EdgeKind, { below: number; port: number; beside: number }>> = {
   connection: { below: 12, port: 0, beside: 12 },
@@ -22,11 +22,14 @@ const LANES: Readonly<Record<EdgeKind, { below: number; port: number; beside: nu
 /** Returns the corners of an orthogonal line from one box to another that crosses no box. */
 export function route(layout: Layout, kind: EdgeKind, from: Box, to: Box): Point[] {
   if (from.row > to.row) return route(layout, kind, to, from).reverse();
-  const { port, beside } = LANES[kind];
+  const { rowGap, columnGap } = layout.spacing;
+  const { port } = LANES[kind];
+  const beside = Math.round((LANES[kind].beside * columnGap) / WIDE_SPACING.columnGap);
   const boxes = [...layout.boxes.values()];
   const isQuery = kind === 'connection' || kind === 'shard';
   const place = boxes.filter(({ row, x }) => row === from.row && x < from.x).length;
-  const below = LANES[kind].below + (isQuery ? 6 * (place % 3) : 0);
+  const depth = LANES[kind].below + (isQuery ? 6 * (place % 3) : 0);
+  const below = Math.round((depth * rowGap) / WIDE_SPACING.rowGap);
   // A query edge leaves and arrives off centre, so that it does not merge with a straight one.
   const lean = isQuery && Math.abs(to.x - from.x) > from.width / 2 ? Math.sign(to.x - from.x) : 0;
   const start = from.x + from.width * (0.5 + port + 0.08 * lean);

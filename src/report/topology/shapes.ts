@@ -21,7 +21,7 @@ export function shape(tag: string, attributes: Attributes, content: Shape['conte
   return { tag, attributes, content };
 }
 
-/** Returns a line of text. To fit `width` it shrinks by up to a fifth, and is then cut short. */
+/** Returns a line of text. To fit `width` it narrows by up to a fifth, and is then cut short. */
 export function text(
   content: string,
   [x, y]: Point,
@@ -29,18 +29,21 @@ export function text(
   size: number,
   style = '',
 ): Shape {
-  const each = CHARACTER_WIDTH * (style.includes('name') ? 1.12 : 1);
-  const fitted = Math.max(0.8 * size, Math.min(size, width / (content.length * each)));
-  const most = Math.floor(width / (fitted * each) + 0.01);
+  const each = size * CHARACTER_WIDTH * (style.includes('name') ? 1.12 : 1);
+  const most = Math.floor(width / (0.8 * each) + 0.01);
   const shown = content.length > most ? `${content.slice(0, most - 1)}…` : content;
-  return shape('text', { x, y, 'font-size': fitted.toFixed(1), class: style }, shown);
+  const narrowed = shown.length * each > width && {
+    textLength: width,
+    lengthAdjust: 'spacingAndGlyphs',
+  };
+  return shape('text', { x, y, 'font-size': size, class: style, ...narrowed }, shown);
 }
 
-export function zoneShapes({ zones }: Layout): Shape[] {
+export function zoneShapes({ zones, spacing }: Layout): Shape[] {
   return zones.map(({ label, x, y, width, height }) =>
     shape('g', { class: 't-zone' }, [
       shape('rect', { x, y, width, height, rx: 12 }),
-      text(label, [x + 12, y + 20], width - 24, 14, 't-faint'),
+      text(label, [x + 12, y + spacing.zoneHeader / 2 + 5], width - 24, 14, 't-faint'),
     ]),
   );
 }
@@ -72,7 +75,7 @@ export function caption(
   const top = (height - 18 * lines.length) / 2 + 5;
   const space = width - PADDING;
   return [
-    text(label, [width / 2, top], space, width < 150 ? 14 : 17, 't-name t-middle'),
+    text(label, [width / 2, top], space, width < 150 ? 14 : 16, 't-name t-middle'),
     ...lines.map(([line, style = 't-faint'], i) =>
       text(line, [width / 2, top + 18 * (i + 1)], space, 14, `t-middle ${style}`),
     ),
@@ -106,22 +109,22 @@ const LEGEND = [
   [['replication'], 'WAL stream'],
   [['logical'], 'logical replication'],
   [['storage'], 'storage I/O'],
-  [['dcs'], 'DCS'],
+  [['dcs'], 'leader key'],
 ] as const;
 
 /** Returns a key to the kinds of edges below the layout, with the total height and width. */
 export function legend(edges: readonly TopologyEdge[], layout: Layout) {
   let x = 4;
-  const y = layout.height + 17;
+  const y = layout.height + 12;
   const shapes = LEGEND.filter(([kinds]) =>
     kinds.some((kind) => edges.some((edge) => edge.kind === kind)),
   ).map(([[kind], name]) => {
     const left = x;
-    x += 44 + name.length * 13 * CHARACTER_WIDTH;
+    x += 44 + name.length * 14 * CHARACTER_WIDTH;
     return shape('g', { class: `t-edge t-${kind}-link` }, [
       shape('path', { d: `M${left} ${y}h22`, class: 't-line' }),
-      text(name, [left + 28, y + 4], 200, 13, 't-faint'),
+      text(name, [left + 28, y + 4], 200, 14, 't-faint'),
     ]);
   });
-  return { shapes, width: Math.max(layout.width, Math.ceil(x)), height: layout.height + 28 };
+  return { shapes, width: Math.max(layout.width, Math.ceil(x)), height: layout.height + 22 };
 }

@@ -33,6 +33,6 @@ export function stateOf({ wait, transaction }: Backend): string {
 }
 
 /** Returns the age of the backend's transaction, or -1 if it is idle. */
-function ageOf(backend: Backend, { sim }: World): number {
+export function ageOf(backend: Backend, { sim }: World): number {
   return backend.wait.is(CLIENT_READ) ? -1 : sim.now - backend.transaction.startedAt;
 }

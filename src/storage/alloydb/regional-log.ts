@@ -6,7 +6,7 @@
 import type { Host } from '../../hardware/host.ts';
 import type { Network, Path } from '../../hardware/network.ts';
 import { MILLISECOND, type Nanoseconds, NEVER, type Process, Signal } from '../../kernel/index.ts';
-import type { LogWriter, RemoteWalStore } from '../wal-store.ts';
+import type { LogWriter, RemoteWalStore, WriteQuorum } from '../wal-store.ts';
 
 /** How long a client of the storage waits before it tries unreachable nodes again. */
 export const RETRY_INTERVAL = 100 * MILLISECOND;
@@ -73,6 +73,10 @@ export class LogClient implements RemoteWalStore {
     this.log = log;
     this.host = host;
     this.appended = new Signal(log.network.sim);
+  }
+
+  get quorum(): WriteQuorum {
+    return { hosts: this.log.nodes, needed: this.log.quorum };
   }
 
   begin(writer: LogWriter, lsn: number): void {

@@ -11,7 +11,8 @@ import {
   Signal,
   type Simulation,
 } from '../../kernel/index.ts';
-import type { LogWriter, RemoteWalStore } from '../wal-store.ts';
+import type { LogWriter, RemoteWalStore, WriteQuorum } from '../wal-store.ts';
+import { isWorking } from './copy.ts';
 import { Link } from './link.ts';
 import { ALLOCATION_LIMIT, BILLED_WRITE_BYTES } from './settings.ts';
 import type { AuroraVolume } from './volume.ts';
@@ -53,6 +54,11 @@ export class AuroraLog implements RemoteWalStore {
 
   get isOpen(): boolean {
     return this.writer !== null;
+  }
+
+  get quorum(): WriteQuorum {
+    const { copies, settings } = this.volume;
+    return { hosts: copies.map(({ host }) => host), needed: settings.writeQuorum, isWorking };
   }
 
   begin(writer: LogWriter, lsn: number): void {

@@ -7,11 +7,11 @@ import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { MILLISECOND, type Nanoseconds, type Random, type Simulation } from '../../kernel/index.ts';
 import type { StorageBackend, StorageTraits } from '../backend.ts';
 import { type PageStore, UNAVAILABLE } from '../page-store.ts';
-import type { LogWriter, RemoteWalStore } from '../wal-store.ts';
+import type { LogWriter, RemoteWalStore, WriteQuorum } from '../wal-store.ts';
 import { ComputeCounters, type ComputeObserver } from './counters.ts';
 import type { Lsn } from './lsn.ts';
 import { type NeonStorage, RETRY_INTERVAL } from './neon.ts';
-import { Proposer } from './proposer.ts';
+import { Proposer, quorumOf } from './proposer.ts';
 
 /** BACK_PRESSURE_DELAY in walproposer_pg.c. */
 const BACK_PRESSURE_DELAY = 10 * MILLISECOND;
@@ -42,6 +42,11 @@ export class NeonCompute implements StorageBackend, PageStore, RemoteWalStore {
     this.sim = storage.network.sim;
     this.random = this.sim.random(`servers/${name}/file-cache`);
     this.traits = { isSeparated: true, localCacheBytes: fileCacheBytes };
+  }
+
+  get quorum(): WriteQuorum {
+    const hosts = this.storage.safekeepers.map(({ host }) => host);
+    return { hosts, needed: quorumOf(hosts.length) };
   }
 
   begin(writer: LogWriter, lsn: Lsn): void {

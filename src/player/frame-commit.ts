@@ -1,0 +1,173 @@
+/** Follows clients' commits from the commit record to the acknowledgement, and samples one. */
+import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
+import { sessionName } from '../measure/observed.ts';
+import type { Executor } from '../postgres/executor/executor.ts';
+import type { Lsn } from '../postgres/lsn.ts';
+import { type Branch, lastCommon } from '../postgres/wal/timeline.ts';
+import type { Instance } from '../replication/instance.ts';
+import type { World } from '../run/build/world.ts';
+import type { CommitFrame, CommitStep } from './frame-model.ts';
+import { standbysOf } from './frame-servers.ts';
+
+/** A sample stays for this long, so that it can be read, unless another commit is stuck. */
+const SAMPLE_INTERVAL = SECOND;
+const STUCK_AFTER = 100 * MILLISECOND;
+
+interface Commit {
+  readonly session: number;
+  readonly primary: Instance;
+  readonly branch: Branch;
+  readonly lsn: Lsn;
+  /** The number of the branch's `cuts`, and of the primary's starts, at the time of the record. */
+  readonly cuts: number;
+  readonly starts: number;
+  readonly began: Nanoseconds;
+  readonly recordedAt: Nanoseconds;
+  /** The standbys that have not flushed it, and the number of them that still have to. */
+  readonly standbys: Set<Instance>;
+  missingCopies: number;
+  flushedAt: Nanoseconds | null;
+  replicatedAt: Nanoseconds | null;
+  acknowledgedAt: Nanoseconds | null;
+}
+
+export class CommitSampler {
+  private readonly world: World;
+  private readonly instances: readonly Instance[];
+  /** The executors that are running a statement, by process. */
+  private readonly executors = new Map<number, Executor>();
+  private readonly beganAt = new Map<number, Nanoseconds>();
+  /** The commits whose clients are still waiting, by session, oldest first. */
+  private readonly pending = new Map<number, Commit>();
+  private lastAcknowledged: Commit | null = null;
+  private shown: Commit | null = null;
+  private nextSampleAt: Nanoseconds = 0;
+
+  constructor(world: World) {
+    this.world = world;
+    this.instances = [...world.cluster.instances.values()];
+    const { sim } = world;
+    const { workload, postgres } = world.observed;
+    postgres.statementProbes.push({
+      begin: (executor) => this.executors.set(sim.running, executor),
+      end: () => this.executors.delete(sim.running),
+    });
+    postgres.committed.observe((_at, server, _branch, lsn) => this.follow(server, lsn));
+    postgres.flushed.observe((_at, server, lsn) => this.recordFlush(server, lsn));
+    postgres.standbyFlushed.observe((_at, server, lsn) => this.recordFlush(server, lsn));
+    const restart = (at: Nanoseconds, session: number) => {
+      this.beganAt.set(session, at);
+      this.pending.delete(session);
+    };
+    workload.invoked.observe(restart);
+    workload.began.observe(restart);
+    workload.retried.observe(restart);
+    const abandon = (_at: Nanoseconds, session: number) => {
+      this.beganAt.delete(session);
+      this.pending.delete(session);
+    };
+    workload.failed.observe(abandon);
+    workload.unknown.observe(abandon);
+    workload.commitAcknowledged.observe((_at, session) => this.acknowledge(session));
+    workload.acknowledged.observe((_at, session) => this.acknowledge(session));
+  }
+
+  /** Returns the oldest stuck commit, or else a recently acknowledged one. */
+  sample(): CommitFrame | null {
+    const { sim, observed } = this.world;
+    const stuck = [...this.pending.values()].find(
+      (each) => sim.now - each.recordedAt >= STUCK_AFTER && !isInterrupted(each),
+    );
+    const latest = this.lastAcknowledged;
+    const isNewer = latest !== null && latest.recordedAt > (this.shown?.recordedAt ?? -1);
+    if (stuck || (isNewer && (sim.now >= this.nextSampleAt || isInterrupted(latest)))) {
+      this.shown = stuck ?? latest;
+      this.nextSampleAt = sim.now + SAMPLE_INTERVAL;
+    }
+    const { shown } = this;
+    if (shown === null) return null;
+    return {
+      session: sessionName(observed.groups, shown.session),
+      server: shown.primary.server.name,
+      began: shown.began,
+      steps: stepsOf(shown, this.pending.get(shown.session) === shown),
+    };
+  }
+
+  /** A transaction that commits on several servers is followed on the first of them. */
+  private follow(server: number, lsn: Lsn): void {
+    const { sim } = this.world;
+    const transaction = this.executors.get(sim.running)?.transaction;
+    if (transaction?.commit.recordEnd !== lsn) return;
+    const { session } = transaction;
+    const began = this.beganAt.get(session);
+    if (session < 0 || began === undefined || this.pending.has(session)) return;
+    const primary = this.instances[server]!;
+    const { branch, remote } = primary.server.wal;
+    const isShared = remote || primary.volume || primary.server.host.disk.elsewhere;
+    const standbys = new Set(isShared ? [] : standbysOf(primary, this.world));
+    this.pending.set(session, {
+      session,
+      primary,
+      branch,
+      lsn,
+      began,
+      standbys,
+      cuts: branch.cuts.length,
+      starts: primary.starts,
+      recordedAt: sim.now,
+      missingCopies: standbys.size === 0 ? 0 : (primary.syncRep.names?.count ?? 1),
+      flushedAt: null,
+      replicatedAt: null,
+      acknowledgedAt: null,
+    });
+  }
+
+  private recordFlush(server: number, end: Lsn): void {
+    const instance = this.instances[server]!;
+    const { now } = this.world.sim;
+    for (const commit of [this.shown, this.lastAcknowledged, ...this.pending.values()]) {
+      if (commit === null || end < commit.lsn) continue;
+      const { primary, standbys, branch, cuts, lsn } = commit;
+      if (instance === primary ? commit.flushedAt !== null : !standbys.has(instance)) continue;
+      // After a crash or a promotion, other records can have the commit's position.
+      if (branch.cuts.slice(cuts).some((cut) => cut < lsn)) continue;
+      if (lastCommon(instance.server.wal.branch, end, branch, lsn) < lsn) continue;
+      if (instance === primary) commit.flushedAt = now;
+      else if (standbys.delete(instance) && --commit.missingCopies === 0) commit.replicatedAt = now;
+    }
+  }
+
+  private acknowledge(session: number): void {
+    const commit = this.pending.get(session);
+    if (commit === undefined) return;
+    this.pending.delete(session);
+    commit.acknowledgedAt = this.world.sim.now;
+    this.lastAcknowledged = commit;
+  }
+}
+
+/** Whether the commit's server has stopped since it inserted the record. */
+function isInterrupted({ primary, starts }: Commit): boolean {
+  return primary.starts !== starts || !primary.server.isRunning;
+}
+
+function stepsOf(commit: Commit, isClientWaiting: boolean): CommitStep[] {
+  const { primary, recordedAt, flushedAt, replicatedAt, acknowledgedAt, missingCopies } = commit;
+  const steps: Omit<CommitStep, 'state'>[] = [
+    { kind: 'record', at: recordedAt },
+    { kind: primary.server.wal.remote ? 'storage' : 'flush', at: flushedAt },
+  ];
+  if (replicatedAt !== null || missingCopies > 0) steps.push({ kind: 'standby', at: replicatedAt });
+  steps.push({ kind: 'acknowledgement', at: acknowledgedAt });
+  const done = steps.filter(({ at }) => at !== null).sort((a, b) => a.at! - b.at!);
+  const open = steps.filter(({ at }) => at === null);
+  return [
+    ...done.map((step): CommitStep => ({ state: 'done', ...step })),
+    ...open.map((step, i): CommitStep => {
+      const hasFailed =
+        isInterrupted(commit) || (step.kind === 'acknowledgement' && !isClientWaiting);
+      return { state: hasFailed ? 'failed' : i === 0 ? 'waiting' : 'ahead', ...step };
+    }),
+  ];
+}

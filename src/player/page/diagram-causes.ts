@@ -1,0 +1,106 @@
+/** States under the diagram what is lost, slow or blocked at an instant, and each quorum. */
+import { h, type VNode } from 'preact';
+import { counted, formatSeconds } from '../../kernel/format.ts';
+import { SECOND } from '../../kernel/time.ts';
+import type { Topology } from '../../report/topology/model.ts';
+import type { Frame, LongTransactionFrame, QuorumFrame } from '../frame-model.ts';
+import { impairmentText } from './diagram-slow.ts';
+
+const SEVERITIES = ['alarm', 'warning', 'normal'] as const;
+
+interface Cause {
+  readonly severity: (typeof SEVERITIES)[number];
+  readonly text: string;
+}
+
+export function causeList(topology: Topology, frame: Frame | null): VNode {
+  const causes = frame ? causesOf(topology, frame) : [];
+  const items = causes.map(({ severity, text }) => h('li', { class: severity }, text));
+  return h('ul', { class: 'causes', 'aria-label': 'Causes' }, items) as VNode;
+}
+
+/** Returns the most severe first. */
+export function causesOf(topology: Topology, frame: Frame): Cause[] {
+  const warnings = [
+    ...slowNetworks(topology, frame),
+    ...(frame.slowDisks.length > 0 ? [`Slow disk on ${frame.slowDisks.join(', ')}`] : []),
+    ...frame.longTransactions.map((each) => transactionText(each, topology, frame)),
+  ];
+  return [
+    ...frame.quorums.map(quorumCause),
+    ...warnings.map((text): Cause => ({ severity: 'warning', text })),
+    ...losses(frame),
+  ].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+}
+
+function losses({ isSplitBrain, commitsLost, commitsAtRisk, servers }: Frame): Cause[] {
+  const rivals = servers.filter((each) => each.isSplitBrain).map(({ name }) => name);
+  const isAlarm = commitsLost > 0 || isSplitBrain;
+  const parts = [
+    isSplitBrain && `SPLIT BRAIN: ${rivals.join(' and ')} accept writes`,
+    commitsLost > 0 && `${counted(commitsLost, 'acknowledged commit')} lost`,
+    commitsAtRisk > 0 &&
+      `${counted(commitsAtRisk, isAlarm ? 'commit' : 'acknowledged commit')} at risk`,
+  ].filter(Boolean);
+  return parts.length > 0
+    ? [{ severity: isAlarm ? 'alarm' : 'normal', text: parts.join('; ') }]
+    : [];
+}
+
+function quorumCause({ kind, owner, members, reachable, needed, cutOff }: QuorumFrame): Cause {
+  const name = { dcs: owner, standbys: `${owner}'s standby`, storage: `${owner}'s storage` }[kind];
+  const dots = '●'.repeat(reachable.length).padEnd(members.length, '○');
+  const count = `${reachable.length} of ${members.length} reachable, ${needed} needed`;
+  if (reachable.length < needed) {
+    const effect = kind === 'dcs' ? 'no failover' : 'commits wait';
+    return { severity: 'alarm', text: `${dots} ${name} QUORUM LOST: ${count}; ${effect}` };
+  }
+  const outside = cutOff.length > 0 ? `; ${cutOff.join(', ')} cut off from it` : '';
+  const severity = outside || reachable.length < members.length ? 'warning' : 'normal';
+  return { severity, text: `${dots} ${name} quorum: ${count}${outside}` };
+}
+
+/** Merges the paths with the same impairment and receivers, and then the two directions. */
+function slowNetworks({ nodes }: Topology, { slowPaths }: Frame): string[] {
+  const labelsOn = (host: string) =>
+    nodes.filter(({ hosts }) => hosts.includes(host)).map(({ label }) => label);
+  const listed = (hosts: readonly string[]) =>
+    [...new Set(hosts.flatMap(labelsOn))].sort().join(', ');
+  return [...new Set(slowPaths.map(impairmentText))].flatMap((effect) => {
+    const paths = slowPaths.filter((path) => impairmentText(path) === effect);
+    const senders = new Map<string, string[]>();
+    for (const host of new Set(paths.map(({ from }) => from))) {
+      const receivers = listed(paths.filter(({ from }) => from === host).map(({ to }) => to));
+      senders.set(receivers, [...(senders.get(receivers) ?? []), host]);
+    }
+    return [...senders].flatMap(([to, hosts]) => {
+      const from = listed(hosts);
+      if (from === '' || to === '') return [];
+      if (listed(senders.get(from) ?? []) !== to)
+        return [`Slow network from ${from} to ${to}: ${effect}`];
+      return from <= to ? [`Slow network between ${from} and ${to}: ${effect} each way`] : [];
+    });
+  });
+}
+
+function transactionText(long: LongTransactionFrame, { edges }: Topology, frame: Frame): string {
+  const { name, group, server, count, age, state, blockedSessions, holdsHorizonOn } = long;
+  const dead = Math.round(
+    frame.servers.find((each) => each.name === holdsHorizonOn)?.deadTuples ?? 0,
+  );
+  const route = new Set([`clients.${group}`]);
+  for (const id of route) for (const { from, to } of edges) if (from === id) route.add(to);
+  const queued = frame.pools
+    .filter((pool) => [...route].some((id) => `${pool.name}.`.startsWith(`${id}.`)))
+    .reduce((sum, { waiting }) => sum + waiting, 0);
+  const effects = [
+    long.blocksReplay && 'blocking WAL replay',
+    blockedSessions > 0 && `blocking ${counted(blockedSessions, 'session')}`,
+    dead > 0 && `holding back vacuum on ${holdsHorizonOn} (${counted(dead, 'dead tuple')})`,
+    queued > 0 &&
+      `holding ${counted(count, 'pooled connection')} with ${counted(queued, 'client')} waiting`,
+  ].filter(Boolean);
+  const subject = `"${name}"${count > 1 ? ` and ${count - 1} more` : ''} of ${group} on ${server}`;
+  const open = `open for ${formatSeconds(Math.floor(age / SECOND))}`;
+  return `${subject}: ${[open, state, ...effects].join(', ')}`;
+}

@@ -1,0 +1,57 @@
+/** Chooses the layout that makes the best use of the space on the screen. */
+import { type Layout, layOut, type Rectangle, type Spacing } from '../../report/topology/layout.ts';
+import type { Topology, TopologyNode } from '../../report/topology/model.ts';
+import { legend } from '../../report/topology/shapes.ts';
+import { serverHeight } from './diagram-server.ts';
+
+export type Size = Pick<Rectangle, 'width' | 'height'>;
+
+/** Three columns of the narrowest boxes fit half of a screen that is 1280 px wide. */
+const NODE_WIDTHS = [300, 270, 240, 210, 190, 176];
+const GAPS = { rowGap: 26, columnGap: 30, zoneGap: 6, zoneHeader: 22 };
+/** The narrowest box whose halves can hold the name of a storage node. */
+const PAIR_WIDTH = 270;
+/** A small topology is enlarged by at most this factor. */
+const LARGEST_FIT = 1.6;
+
+export function isOneLine({ kind, members }: TopologyNode): boolean {
+  return members.length === 1 && ['dcs', 'storage', 'proxy'].includes(kind);
+}
+
+/** Prefers a layout that fits at full scale, then more lines of text, then one that fills `space`. */
+export function bestLayout(topology: Topology, space: Size): Layout {
+  const ranked = [4, 3, 2].flatMap((notes) =>
+    layoutsOf(topology, notes).map((layout) => {
+      const scale = scaleToFit(legend(topology.edges, layout), space);
+      return { layout, notes, scale, area: scale * scale * layout.spacing.nodeWidth };
+    }),
+  );
+  ranked.sort(
+    (a, b) => Math.min(1, b.scale) - Math.min(1, a.scale) || b.notes - a.notes || b.area - a.area,
+  );
+  return ranked[0]!.layout;
+}
+
+/** Returns the height of the lowest layout that fits `width` at full scale, or comes closest. */
+export function leastHeight(topology: Topology, width: number): number {
+  const sizes = layoutsOf(topology, 2).map((layout) => legend(topology.edges, layout));
+  const limit = Math.max(width, Math.min(...sizes.map((size) => size.width)));
+  return Math.min(...sizes.filter((size) => size.width <= limit).map(({ height }) => height));
+}
+
+export function scaleToFit({ width, height }: Size, space: Size): number {
+  return Math.min(LARGEST_FIT, space.width / width, space.height / height);
+}
+
+/** `notes` is the number of lines in a server's box, apart from its lease. */
+function layoutsOf(topology: Topology, notes: number): Layout[] {
+  const heightOf = (node: TopologyNode) => {
+    if (node.kind === 'server' && node.members.length === 1)
+      return serverHeight(notes + (topology.manager === null ? 0 : 1));
+    return isOneLine(node) ? 24 : node.kind === 'pooler' ? 58 : 42;
+  };
+  return NODE_WIDTHS.flatMap((nodeWidth) => {
+    const spacing: Spacing = { nodeWidth, pairsStorage: nodeWidth >= PAIR_WIDTH, ...GAPS };
+    return [12, 8, 6, 4, 3, 2].map((across) => layOut(topology, heightOf, across, spacing));
+  });
+}

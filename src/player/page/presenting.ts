@@ -1,0 +1,51 @@
+/** The presenting mode: the whole screen, with large text. It lasts from lesson to lesson. */
+import type { VNode } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { belongsElsewhere } from './use-playback.ts';
+import { button } from './widgets.ts';
+
+const CLASS = 'presenting';
+const CHANGE = 'presentingchange';
+
+const isPresenting = (): boolean => document.documentElement.classList.contains(CLASS);
+
+function setPresenting(isOn: boolean): void {
+  const root = document.documentElement;
+  root.classList.toggle(CLASS, isOn);
+  dispatchEvent(new Event(CHANGE));
+  // Where the browser refuses the full screen, the mode still fills the window.
+  if (isOn) root.requestFullscreen?.().catch(() => {});
+  else if (document.fullscreenElement) void document.exitFullscreen();
+}
+
+/** Makes F toggle the mode. Escape ends it, as does leaving the full screen. */
+export function listenForPresenting(): void {
+  document.addEventListener('fullscreenchange', () => {
+    if (!document.fullscreenElement) setPresenting(false);
+  });
+  document.addEventListener('keydown', (event) => {
+    if (belongsElsewhere(event)) return;
+    if (event.key === 'f') setPresenting(!isPresenting());
+    else if (event.key === 'Escape') setPresenting(false);
+  });
+}
+
+/** Returns whether the mode is on, and renders the component when that changes. */
+export function usePresenting(): boolean {
+  const [isOn, setOn] = useState(isPresenting);
+  useEffect(() => {
+    const onChange = () => setOn(isPresenting());
+    addEventListener(CHANGE, onChange);
+    onChange();
+    return () => removeEventListener(CHANGE, onChange);
+  }, []);
+  return isOn;
+}
+
+export function PresentButton(): VNode {
+  const isOn = usePresenting();
+  return button('Present', () => setPresenting(!isOn), {
+    'aria-pressed': isOn,
+    title: 'Use the whole screen, with large text (F)',
+  });
+}
