@@ -131,11 +131,12 @@ export class LongTransactions {
     return [eventAt(startedAt, `${subject} starts${rest}`)];
   }
 
-  /** Keeps the first end, except that a recovery conflict explains an error at the same instant. */
+  /** Keeps the first end, except that a conflict or termination explains a simultaneous error. */
   private markEnd(how: keyof typeof ENDINGS, matches: (backend: Backend) => boolean): void {
     const at = this.world.sim.now;
     for (const each of this.logged.values()) {
-      const isUnknown = each.end === null || (how === 'conflict' && each.end.at === at);
+      const { end } = each;
+      const isUnknown = !end || (end.at === at && (how === 'conflict' || end.how === 'failed'));
       if (isUnknown && matches(each.backend)) each.end = { at, how };
     }
   }

@@ -208,7 +208,7 @@ test('a lesson reveals nothing until the student has predicted', async () => {
   const before = await textOf(page);
   for (const text of [LESSON.setup, LESSON.question, ...LESSON.choices, LESSON.sides[0].label])
     expect(before).toContain(text);
-  expect(before).not.toMatch(/explanation|watch|figure|lesson <|crashes|digest|transactions\/s/);
+  expect(before).not.toMatch(/explanation|watch|figure|lesson <|crashes|digest|median latency/);
   expect(await page.getByRole('button', { name: 'Predict and play' }).isDisabled()).toBe(true);
 
   await page.getByRole('radio').first().check();

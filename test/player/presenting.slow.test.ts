@@ -1,0 +1,132 @@
+/** Measures every lesson as Chromium renders it at 1280 by 720, and drives the zoom. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { COURSE } from '../../src/player/course.ts';
+import { openPage, startBrowser } from '../helpers/browser.ts';
+import { PGHERD } from '../helpers/program.ts';
+
+vi.setConfig({ testTimeout: 240_000, hookTimeout: 180_000 });
+
+const folder = mkdtempSync(join(tmpdir(), 'pgherd-presenting-'));
+const course = join(folder, 'course.html');
+let browser: Browser;
+let opened: Awaited<ReturnType<typeof openPage>>;
+
+const press = (page: Page, name: string) =>
+  page.getByRole('button', { name, exact: true }).first().click();
+const until = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 20_000 });
+
+async function openLesson(scenario: string): Promise<Page> {
+  opened = await openPage(browser, pathToFileURL(course).href, {
+    viewport: { width: 1280, height: 720 },
+  });
+  const { page } = opened;
+  page.setDefaultTimeout(120_000);
+  await page.locator('.course li a').nth(COURSE.indexOf(scenario)).click();
+  await page.locator('.drawing svg').nth(1).waitFor();
+  return page;
+}
+
+/** Runs in the page. Lists small text and, if `mustFit`, whatever is cut off or overlaps. */
+async function flawsOnScreen(mustFit: boolean): Promise<string[]> {
+  for (let frames = 0; frames < 3; frames++) await new Promise(requestAnimationFrame);
+  const flaws: string[] = [];
+  for (const element of document.querySelectorAll('#player *')) {
+    const hasText = [...element.childNodes].some(
+      (node) => node instanceof Text && node.data.trim(),
+    );
+    if (!(hasText || element.matches('select, input')) || !element.checkVisibility()) continue;
+    const scale = element instanceof SVGGraphicsElement ? element.getScreenCTM()!.d : 1;
+    const size = Number.parseFloat(getComputedStyle(element).fontSize) * scale;
+    if (size < 13.995) flaws.push(`${size} px: ${element.textContent}`);
+  }
+  for (const canvas of document.querySelectorAll('canvas')) {
+    const { font } = canvas.getContext('2d')!;
+    if (canvas.checkVisibility() && Number.parseFloat(font) < 14) flaws.push(`chart: ${font}`);
+  }
+  for (const each of document.querySelectorAll(mustFit ? 'html, .causes, .commit span' : 'html'))
+    if (each.scrollHeight > each.clientHeight || each.scrollWidth > each.clientWidth)
+      flaws.push(`overflows: ${each.textContent!.slice(0, 80)}`);
+  if (!mustFit) return flaws;
+  if (document.querySelector('.t-pannable')) flaws.push('a diagram is cropped');
+  const texts = [...document.querySelectorAll('.drawing text')];
+  const boxes = texts.map((text) => text.getBoundingClientRect());
+  for (const [i, a] of boxes.entries()) {
+    const overlaps = boxes
+      .slice(0, i)
+      .some((b) => a.left < b.right && b.left < a.right && Math.abs(a.top - b.top) < 12);
+    if (overlaps || texts[i]!.textContent!.endsWith('…'))
+      flaws.push(`unreadable: ${texts[i]!.textContent}`);
+  }
+  return flaws;
+}
+
+beforeAll(async () => {
+  execFileSync(process.execPath, [PGHERD, 'play', '--export', course], { stdio: 'pipe' });
+  browser = await startBrowser();
+});
+
+afterEach(async () => {
+  await opened.page.context().close();
+  expect(opened.problems).toEqual([]);
+});
+
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test.each(COURSE)('%s is presented in text of at least 14 px', async (scenario) => {
+  const page = await openLesson(scenario);
+  const check = async (stage: string, mustFit: boolean) =>
+    expect.soft(await page.evaluate(flawsOnScreen, mustFit), stage).toEqual([]);
+  await press(page, 'Present');
+  await check('question', true);
+  await page.getByRole('radio').first().check();
+  await press(page, 'Predict and play');
+  await page.keyboard.press('ArrowLeft');
+  await page.locator('.clock small', { hasText: /^of / }).waitFor();
+  const moments = await page.locator('.timeline .moment').all();
+  expect(moments.length).toBeGreaterThan(0);
+  for (const [i, moment] of moments.entries()) {
+    await moment.dispatchEvent('click');
+    await page.locator('.caption').waitFor();
+    await check(`moment ${i}`, true);
+  }
+  await press(page, 'Go to the end');
+  await page.locator('.answer').waitFor();
+  await press(page, 'Charts');
+  await page.locator('.plots canvas').waitFor();
+  await check('answer', false);
+  await page.keyboard.press('Escape');
+  await until(() => page.locator('.presenting').count()).toBe(0);
+});
+
+test('buttons, the wheel, the keyboard and dragging move the view', async () => {
+  const page = await openLesson('slowest-shard');
+  const svg = page.locator('.drawing svg').first();
+  const box = async () => (await svg.locator('.t-server .t-box').first().boundingBox())!;
+  await press(page, 'Fit the diagram');
+  const fitted = await box();
+  await press(page, 'Zoom in');
+  await svg.press('+');
+  const zoomed = await box();
+  expect(zoomed.width / fitted.width).toBeCloseTo(1.25 * 1.25, 2);
+  await svg.press('ArrowRight');
+  expect((await box()).x).toBeCloseTo(zoomed.x - 60, 0);
+  await page.mouse.move(300, 250);
+  await page.mouse.down();
+  await page.mouse.move(360, 250, { steps: 3 });
+  await page.mouse.up();
+  expect((await box()).x).toBeCloseTo(zoomed.x, 0);
+  await page.mouse.wheel(0, -100);
+  await until(async () => (await box()).width).toBeCloseTo(zoomed.width * 1.25, 0);
+  expect((await box()).x - 360).toBeCloseTo((zoomed.x - 360) * 1.25, 0);
+  await svg.press('0');
+  expect(await box()).toEqual(fitted);
+});
