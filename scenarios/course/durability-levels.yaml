@@ -52,7 +52,7 @@ questions:
     title: Durability levels
     sides: [no-wait, local]
     setup: >-
-      An application writes 80 times a second. After 10 s the primary loses power, then boots and
+      An application writes 80 times a second. After about 10 s the primary loses power, then boots and
       recovers from its WAL. One side runs with synchronous_commit = off, the other with local.
     ask: After the restart, are all commits that the clients saw succeed still there?
     choices:

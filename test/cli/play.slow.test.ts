@@ -74,6 +74,19 @@ workload:
     expect([folder, process.cwd(), 'hunter2'].filter((each) => page.includes(each))).toEqual([]);
   });
 
+  it('reports a mistake in a question as `check` does, unless it leaves the questions out', () => {
+    const [file, out] = [join(folder, 'lesson.yaml'), join(folder, 'lesson.html')];
+    const valid = readFileSync(new URL('../player/question.yaml', import.meta.url), 'utf8');
+    writeFileSync(file, valid);
+    const { stdout } = pgherd('check', file, '--questions', '--no-estimate');
+    expect(stdout).toContain('right answer: Only the asynchronous one');
+    writeFileSync(file, valid.replace('fault.began', 'fault.begun'));
+    const refusal = { status: 2, stderr: expect.stringMatching(/lesson\.yaml:\d+:\d+: .*event/) };
+    expect(pgherd('check', file)).toMatchObject(refusal);
+    expect(pgherd('play', file, '--export', out)).toMatchObject(refusal);
+    expect(pgherd('play', file, '--export', out, '--variant', 'sync').status).toBe(0);
+  });
+
   it('does not export over its input', () => {
     const stderr = expect.stringContaining('is also an input');
     expect(pgherd('play', scenario, '--export', scenario)).toMatchObject({ status: 2, stderr });

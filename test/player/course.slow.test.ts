@@ -1,10 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { packSource } from '../../src/cli/play/page.ts';
 import type { RunResult } from '../../src/measure/result.ts';
-import { LESSONS } from '../../src/player/course.ts';
-import { prepareRun } from '../../src/player/prepare.ts';
-import { revealedFigures } from '../../src/player/reveal.ts';
+import { COURSE } from '../../src/player/course.ts';
+import type { Frame } from '../../src/player/frame-model.ts';
+import { pausesOf } from '../../src/player/lessons/pauses.ts';
+import { judgeChoices, revealedFigures } from '../../src/player/lessons/reveal.ts';
 import { timeSection } from '../../src/report/charts/over-time.ts';
-import { bundled, packed, play } from './play.ts';
+import { bundled, play } from './play.ts';
 
 type Metric = (name: string) => number;
 
@@ -55,6 +57,67 @@ const CHOICES: Record<string, (left: Metric, right: Metric) => boolean[]> = {
   },
 };
 
+const isOff = ({ servers }: Frame) => servers[0]!.state === 'off';
+const isPromoted = ({ servers }: Frame) => servers[1]!.role === 'primary';
+const isCut = ({ cuts }: Frame) => cuts.length > 0;
+const isCheckpointing = ({ servers }: Frame) => servers[0]!.isCheckpointing;
+
+/** For each lesson, whether each caption is true of the frame that is shown with it. */
+const CAPTIONS: Record<string, ((frame: Frame) => boolean)[]> = {
+  durability: [
+    (frame) => !isOff(frame) && frame.servers[0]!.inserted > frame.servers[0]!.flushed,
+    isOff,
+    (frame) => !isOff(frame) && frame.commitsLost > 0,
+  ],
+  'async-failover': [
+    (frame) => isCut(frame) && frame.commitsAtRisk === 0,
+    (frame) => isCut(frame) && !isOff(frame) && frame.tps > 20,
+    isOff,
+    (frame) => isPromoted(frame) && frame.commitsLost > 0,
+  ],
+  'recovery-conflicts': [
+    ({ servers: [, pg2] }) => pg2!.replayed! < pg2!.flushed && pg2!.cancelled === 0,
+    ({ servers: [, pg2] }) => pg2!.hasJustCancelled,
+    ({ servers: [pg1, pg2] }) => pg2!.cancelled === 0 && pg1!.horizon!.age > 10e9,
+  ],
+  bloat: [
+    ({ servers: [main] }) => main!.horizon!.age > 1e9,
+    ({ servers: [main] }) => main!.connections === 8,
+    ({ servers: [main] }) => main!.horizon!.age > 10e9 && main!.deadTuples > 2000,
+  ],
+  'split-brain': [
+    isCut,
+    ({ at, leases: [lease] }) => lease!.holder === 'pg1' && lease!.expiresAt! > at,
+    ({ isSplitBrain }) => isSplitBrain,
+    (frame) => !isCut(frame) && !frame.isSplitBrain && frame.commitsLost > 0,
+  ],
+  quorums: [isOff, isPromoted, (frame) => isOff(frame) && !isPromoted(frame)],
+  checkpoints: [isCheckpointing, isCheckpointing, isCheckpointing],
+  pooling: [
+    ({ pools: [pool] }) => pool!.active === 25 && pool!.idle === 0,
+    ({ pools: [pool] }) => pool!.active === 30 && pool!.waiting > 0,
+    ({ errorsPerSecond }) => errorsPerSecond > 0,
+  ],
+  'fan-out': [({ at }) => at >= 5e9, ({ at }) => at > 6e9, ({ at }) => at > 6e9],
+  'separated-storage': [
+    (frame) => isCut(frame) && !isOff(frame),
+    isOff,
+    (frame) => isPromoted(frame) && frame.commitsLost > 0,
+    (frame) => isPromoted(frame) && frame.commitsLost === 0,
+  ],
+};
+
+/** Numbers in a lesson's text that follow from its inputs without being written as one. */
+const DERIVED: Record<string, number[]> = {
+  durability: [Math.round(10.15)],
+  pooling: [0.02 * 1000, (100 * 30) / 1000],
+};
+
+function numbersIn(text: string): number[] {
+  const numbers = text.match(/(?<![\w.])\d+(?:,\d{3})*(?:\.\d+)?/g) ?? [];
+  return numbers.map((each) => Number(each.replaceAll(',', '')));
+}
+
 /** In the other lessons, at most one transaction is cancelled, which is no outage. */
 const ENDS_IN_OUTAGE = ['quorums', 'pooling', 'separated-storage'];
 
@@ -65,13 +128,21 @@ function metricOf({ metrics }: RunResult): Metric {
   };
 }
 
-describe.each(LESSONS)('the lesson $id', (lesson) => {
-  const scenario = packed(bundled(lesson.scenario));
+describe.each(COURSE)('the lesson of %s', (name) => {
+  const { scenario, lessons, problems } = packSource(bundled(name));
+  const lesson = lessons[0]!;
+  const { sides, moments } = lesson;
+  const runs = new Map<string, ReturnType<typeof play>>();
+  beforeAll(() => {
+    expect(problems).toEqual([]);
+    for (const { variant } of sides) runs.set(variant, play(scenario, { variant, moments }));
+  }, 300_000);
 
   it('has one true choice, which is its answer', () => {
-    const results = lesson.sides.map(({ variant }) => play(scenario, { variant }).result);
+    const results = [...runs.values()].map(({ result }) => result);
     const truths = CHOICES[lesson.id]!(metricOf(results[0]!), metricOf(results[1]!));
-    expect(truths).toEqual(lesson.choices.map((_, i) => i === lesson.answer));
+    expect(truths.filter(Boolean)).toHaveLength(1);
+    expect(judgeChoices(lesson, results).map(({ isRight }) => isRight)).toEqual(truths);
     expect(results.map(({ verdict }) => verdict)).toEqual(['held', 'held']);
     const stillDown = results.flatMap(({ warnings }) => warnings.join().match(/still down/) ?? []);
     expect(stillDown.length > 0).toBe(ENDS_IN_OUTAGE.includes(lesson.id));
@@ -81,10 +152,30 @@ describe.each(LESSONS)('the lesson $id', (lesson) => {
       expect(values).toEqual([expect.stringMatching(/\d/), expect.stringMatching(/\d/)]);
   });
 
-  it('has an experiment that needs no new plan', () => {
-    const { experiment, sides } = lesson;
-    const { variant } = sides[experiment.side];
-    const request = { variant, seed: null, changes: [experiment], faults: [] };
-    expect(prepareRun(scenario, request)).toMatchObject({ ok: true });
+  it('pauses at every moment in order, on a frame that shows what the caption says', () => {
+    const pauses = pausesOf(moments, (variant) => runs.get(variant)!.batches.at(-1)!.moments);
+    expect(pauses.map(({ moment }) => moment)).toEqual(moments);
+    expect(pauses).toHaveLength(CAPTIONS[lesson.id]!.length);
+    for (const [i, { moment, time }] of pauses.entries())
+      for (const variant of moment.variants) {
+        const frame = runs.get(variant)!.frames.findLast(({ at }) => at / 1e9 <= time)!;
+        expect(CAPTIONS[lesson.id]![i]!(frame), moment.caption).toBe(true);
+      }
+  });
+
+  it('quotes only numbers that are inputs of its runs', () => {
+    const inputs = scenario.variants
+      .filter((variant) => runs.has(variant.name))
+      .flatMap(({ keys }) => keys)
+      .filter(([key]) => !['title', 'lesson', 'seed', 'observe', 'expect'].includes(key))
+      .flatMap(([, section]) => numbersIn(JSON.stringify(scenario.sections[section], null, 1)));
+    const { setup, question, watch, explanation, experiment, choices } = lesson;
+    const texts = [
+      ...[setup, question, watch, explanation, experiment!.prompt],
+      ...choices.map(({ text }) => text),
+      ...moments.map(({ caption }) => caption),
+    ];
+    const known = [...inputs, ...(DERIVED[lesson.id] ?? [])];
+    expect(numbersIn(texts.join(' ')).filter((each) => !known.includes(each))).toEqual([]);
   });
 });

@@ -8,7 +8,6 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { servePage } from '../../src/cli/play/server.ts';
-import { DATA_ID, type Lesson, type PlayerData } from '../../src/player/protocol.ts';
 import { openPage, startBrowser } from '../helpers/browser.ts';
 import { PGHERD } from '../helpers/program.ts';
 
@@ -38,22 +37,25 @@ const SCENARIO = {
     },
   },
 };
-const LESSON: Lesson = {
-  id: 'first',
-  scenario: 'pair',
+const LESSON = {
   title: `heading ${HOSTILE}`,
+  sides: ['base', 'sync'],
   setup: `setup ${HOSTILE}`,
-  question: `question ${HOSTILE}`,
-  choices: [`wrong ${HOSTILE}`, `right ${HOSTILE}`],
-  answer: 1,
-  sides: [
-    { variant: 'base', label: `left ${HOSTILE}` },
-    { variant: 'sync', label: `other ${HOSTILE}` },
+  ask: `question ${HOSTILE}`,
+  choices: [
+    { text: `wrong ${HOSTILE}`, right_if: 'base.commits.acknowledged < 140' },
+    { text: `right ${HOSTILE}`, right_if: 'base.commits.acknowledged >= 140' },
   ],
   watch: `watch ${HOSTILE}`,
+  moments: [
+    { at: '1s', caption: `early ${HOSTILE}` },
+    { at: '1s', caption: 'simultaneous' },
+    { event: 'server.promoted', caption: 'never' },
+    { event: 'fault.began', side: 'sync', caption: 'at the fault' },
+  ],
   figures: [{ label: `figure ${HOSTILE}`, metric: 'commits.acknowledged' }],
   explanation: `explanation ${HOSTILE}`,
-  experiment: { side: 0, path: 'duration', value: '10s', prompt: `prompt ${HOSTILE}` },
+  experiment: { set: { duration: '10s' }, prompt: `prompt ${HOSTILE}` },
 };
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-player-'));
@@ -188,45 +190,72 @@ test('faults and settings alter an exported run, and the saved scenario repeats 
   expect(await digestsAtEnd(page)).toEqual([digests[3]]);
 });
 
-/** Writes the exported page with two lessons on its scenario, and returns its address. */
-function courseAddress(): string {
-  const element = new RegExp(`(?<=id="${DATA_ID}">).*?(?=</script>)`);
-  const html = readFileSync(exported, 'utf8').replace(element, (json) => {
-    const lessons = [LESSON, { ...LESSON, id: 'second' }];
-    const data: PlayerData = { ...JSON.parse(json), lessons, variants: [] };
-    return JSON.stringify(data).replaceAll('<', '\\u003c');
-  });
-  writeFileSync(join(folder, 'course.html'), html);
-  return pathToFileURL(join(folder, 'course.html')).href;
+/** Exports the scenario with these questions, and returns the page's address. */
+function addressWith(questions: object): string {
+  const [source, page] = [join(folder, 'lesson.yaml'), join(folder, 'lesson.html')];
+  writeFileSync(source, stringify({ ...SCENARIO, questions }));
+  pgherd('play', source, '--export', page);
+  return pathToFileURL(page).href;
 }
 
 test('a lesson reveals nothing until the student has predicted', async () => {
-  const page = await open(courseAddress());
+  const page = await open(addressWith({ first: LESSON, second: LESSON }));
   await page.getByRole('link', { name: LESSON.title }).first().click();
   await page.locator('.drawing svg').nth(1).waitFor();
   await page.keyboard.press('End');
   const before = await textOf(page);
-  for (const text of [LESSON.setup, LESSON.question, ...LESSON.choices, LESSON.sides[0].label])
+  const [wrong, right] = LESSON.choices.map(({ text }) => text);
+  for (const text of [LESSON.setup, LESSON.ask, wrong, right, SCENARIO.variants.sync.title])
     expect(before).toContain(text);
   expect(before).not.toMatch(/explanation|watch|figure|lesson <|crashes|digest|median latency/);
   expect(await page.getByRole('button', { name: 'Predict and play' }).isDisabled()).toBe(true);
 
   await page.getByRole('radio').first().check();
   await press(page, 'Predict and play');
-  await press(page, 'Pause');
-  expect(await textOf(page)).toContain(LESSON.watch);
+  await page.locator('.caption').waitFor();
+  await press(page, 'Go to the start');
+  await until(() => textOf(page)).toContain(LESSON.watch);
   expect(await textOf(page)).not.toContain(LESSON.explanation);
   await press(page, 'Skip to the answer');
   const answer = await textOf(page, '.answer');
-  expect(answer).toContain(`The answer is: ${LESSON.choices[1]}`);
+  const verdicts = () => page.locator('.answer [role=status] p').allTextContents();
+  const marked = [`✗ Your prediction: ${wrong}`, `✓ Right answer: ${right}`];
+  expect(await verdicts()).toEqual(marked);
   expect(answer).toContain(LESSON.explanation);
   const figures = () => page.locator('.answer tbody td').allTextContents();
   const commits = runs.map(({ metrics }) => String(metrics['commits.acknowledged']));
   expect(await figures()).toEqual(commits);
   await press(page, 'Try it');
   await until(figures).toEqual([expect.stringMatching(`^${commits[0]} → \\d+$`), commits[1]]);
+  // The experiment halves the commits, but the unchanged run decides.
+  expect(await verdicts()).toEqual(marked);
+  expect(await page.locator('.moment, .caption').count()).toBe(0);
 
   await page.getByRole('link', { name: 'Next' }).click();
   await page.getByRole('radiogroup').waitFor();
   expect(page.url()).toMatch(/#second$/);
+});
+
+test('a lesson pauses at the moments that happen, until the student continues', async () => {
+  const page = await open(addressWith({ only: LESSON }));
+  await page.getByRole('radio').last().check();
+  await press(page, 'Predict and play');
+  const caption = () => textOf(page, '.caption p');
+  expect(await caption()).toBe(LESSON.moments[0]!.caption);
+  const size = await page.locator('.caption p').evaluate((each) => getComputedStyle(each).fontSize);
+  expect(Number.parseFloat(size)).toBeGreaterThanOrEqual(14);
+  await press(page, 'Continue');
+  await until(caption).toBe('simultaneous');
+  expect(await clock(page)).toBe('0:01.000');
+  await page.keyboard.press('Space');
+  await until(caption).toBe('Bat the fault');
+  expect(await clock(page)).toMatch(/^0:04\.0/);
+  await page.getByLabel('Speed').selectOption('60');
+  await press(page, 'Continue');
+  expect(await textOf(page, '.answer [role=status]')).toMatch(/^✓ Your prediction is right[^✗]*$/);
+
+  await press(page, 'Key moment 2');
+  await until(caption).toBe('simultaneous');
+  await page.getByRole('link', { name: 'Explore' }).click();
+  await page.getByRole('button', { name: 'Side by side' }).waitFor();
 });

@@ -13,7 +13,7 @@ export interface Lesson {
   readonly question: string;
   readonly choices: readonly Choice[];
   /** One side, or the left and the right. */
-  readonly sides: readonly { readonly variant: string; readonly label: string }[];
+  readonly sides: readonly LessonSide[];
   readonly watch: string | undefined;
   readonly moments: readonly Moment[];
   /** The series of a chart to open instead of the events. */
@@ -21,6 +21,13 @@ export interface Lesson {
   readonly figures: readonly { readonly label: string; readonly metric: string }[];
   readonly explanation: string | undefined;
   readonly experiment: Experiment | undefined;
+}
+
+export interface LessonSide {
+  readonly variant: string;
+  /** The variant, or the name that the file gives the base. */
+  readonly name: string;
+  readonly label: string;
 }
 
 export interface Choice {

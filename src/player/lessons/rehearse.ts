@@ -21,7 +21,7 @@ export function rehearse(scenario: PackedScenario, lesson: Lesson): Rehearsal {
   const times = new Map<string, MomentTimes>();
   const findings: Finding[] = [];
   const report = (path: Finding['path'], what: string, why: string) =>
-    findings.push({ path: ['questions', lesson.id, ...path], what, why });
+    findings.push({ path: ['questions', lesson.id, ...path], what, why, atKey: path.length === 1 });
   for (const { variant } of lesson.sides) {
     const run = { variant, seed: null, changes: [], faults: [], moments };
     playRun({ scenario, run }, (reply) => {
@@ -41,7 +41,10 @@ export function rehearse(scenario: PackedScenario, lesson: Lesson): Rehearsal {
   for (const [i, { undecided }] of choices.entries())
     if (undecided) report(['choices', i], 'the choice', `cannot be decided: ${undecided}`);
   for (const [i, { variants }] of moments.entries()) {
-    const missed = variants.filter((variant) => times.get(variant)![i] === null).join(' or ');
+    const missed = lesson.sides
+      .filter(({ variant }) => variants.includes(variant) && times.get(variant)![i] === null)
+      .map(({ name }) => name)
+      .join(' or ');
     const why = `never happens in ${missed}; change its conditions or its \`side\``;
     if (missed) report(['moments', i], 'the moment', why);
   }

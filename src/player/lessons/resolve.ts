@@ -97,6 +97,7 @@ function resolveLesson(stage: Stage, id: string, question: Question): Lesson {
     })),
     sides: sides.map((run) => ({
       variant: run.variant,
+      name: nameOf(run),
       label: run.title === packed.title ? nameOf(run) : run.title,
     })),
     moments: moments.map((each, i) => resolveMoment(stage, [...path, 'moments', i], each)),
