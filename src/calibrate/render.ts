@@ -73,7 +73,15 @@ function warnings({ server, parallelism, checks }: Calibration): string[] {
 }
 
 export function renderReport(calibration: Calibration): string {
-  return lines([...findings(calibration), ...warnings(calibration)]);
+  const error = checkError(calibration.checks);
+  const verdict = error > LARGEST_CHECK_ERROR ? 'failed' : 'passed';
+  const answer = `The profile ${verdict} its check: simulated throughput is off by up to`;
+  return lines([
+    `${answer} ${formatPercent(error)}.`,
+    '',
+    ...findings(calibration),
+    ...warnings(calibration),
+  ]);
 }
 
 /** Returns the profile as YAML. It names no host, role or database. `date` is YYYY-MM-DD. */

@@ -1,22 +1,37 @@
+import { counted } from '../kernel/format.ts';
 import type { Note, NoteKind } from './notes.ts';
 import { printable } from './secrets.ts';
 
 const HEADINGS: Readonly<Record<NoteKind, string>> = {
-  mapped: 'Mapped',
+  warning: 'Warnings',
   guessed: 'Guessed',
   ignored: 'Ignored',
-  warning: 'Warnings',
+  mapped: 'Mapped',
 };
 
-/** The notes of an import by kind, as text for a terminal. */
-export function renderNotes(notes: readonly Note[]): string {
+/** Says in one sentence how many notes need the user's attention. */
+export function notesSummary(notes: readonly Note[]): string {
+  const nouns = { warning: 'warning', guessed: 'guessed item', ignored: 'ignored item' };
+  const counts = Object.entries(nouns).flatMap(([kind, noun]) => {
+    const { length } = notes.filter((note) => note.kind === kind);
+    return length > 0 ? counted(length, noun) : [];
+  });
+  return counts.length > 0
+    ? `To check before you rely on it: ${counts.join(', ')}.`
+    : 'Nothing was guessed or ignored.';
+}
+
+/** Lists the notes by kind, each after a blank line. Mapped items are counted unless `isFull`. */
+export function renderNotes(notes: readonly Note[], isFull: boolean): string {
   const sources = new Set(notes.map(({ source }) => source).filter(Boolean));
   const sections = Object.entries(HEADINGS).flatMap(([kind, heading]) => {
     const lines = notes
       .filter((note) => note.kind === kind)
       .map(({ source, text }) => (source && sources.size > 1 ? `${source}: ${text}` : text))
       .map((line) => `  - ${printable(line)}\n`);
-    return lines.length > 0 ? [`${heading}\n${lines.join('')}\n`] : [];
+    if (lines.length === 0) return [];
+    if (kind !== 'mapped' || isFull) return `\n${heading}\n${lines.join('')}`;
+    return `\n--verbose also lists the ${counted(lines.length, 'item')} taken from the sources.\n`;
   });
   return sections.join('');
 }

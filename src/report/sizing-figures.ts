@@ -147,7 +147,7 @@ export function headroomLines(winner: Winner): string[] {
   ];
 }
 
-function yearText({ least, most }: Availability): string {
+export function yearText({ least, most }: Availability): string {
   return (
     `availability: ${availabilityText(least)} to ${availabilityText(most)} within the range of ` +
     'the assumed failure rates; `pgherd drill` on the written scenario gives the detail'

@@ -69,6 +69,7 @@ test('writes a profile that a scenario loads, with the error that it printed', a
     Number(percent!.replaceAll(',', '')),
   );
   expect(errors).toHaveLength(2);
+  expect(out.split('\n')[0].replaceAll(',', '')).toContain(`up to ${Math.max(...errors)}%`);
   expect(Math.abs(100 * calibration.check_error - Math.max(...errors))).toBeLessThan(0.6);
   writeFileSync(
     join(folder, 'scenario.yaml'),

@@ -156,6 +156,7 @@ describe.each([LIBRARY, HELPDESK])('the application $database', (application) =>
     const result = await work.pgherd(
       'import',
       server.url(database, MONITOR),
+      '--verbose',
       '-o',
       work.path(file),
     );

@@ -64,6 +64,7 @@ export function addCapacity(program: Command, io: Io, finish: (status: ExitStatu
       'transactions to measure at each load (default: 20000, or fewer if they are costly)',
       wholeNumber(100),
     )
+    .option('--verbose', 'also print the latency curve, the method and every warning')
     .option('--html <file>', 'write an HTML report with a chart');
   addSearchOptions(command)
     .addHelpText('after', EXAMPLES)
@@ -112,7 +113,11 @@ async function capacity(
   const passed = isUnjudged || variants.some(isPoorMatch) ? EXIT.inconclusive : EXIT.held;
   return publishSearch(
     {
-      text: (style) => renderCapacityText(report, style),
+      text: (style) =>
+        renderCapacityText(report, style, {
+          isFull: options.verbose,
+          runs: requests.map(({ run }) => run),
+        }),
       json: () => report,
       html: async () =>
         (await import('../../report/capacity/page.ts')).renderCapacityHtml(

@@ -47,7 +47,7 @@ export interface DesignsOptions extends SearchOptions {
 }
 
 const OWN_OPTIONS = ['load', 'reads', 'data', 'region', 'slo', 'availability', 'save'] as const;
-const SHARED_OPTIONS = ['designs', 'set', 'seed', 'jobs', 'json', 'html', 'quiet'];
+const SHARED_OPTIONS = ['designs', 'set', 'seed', 'jobs', 'json', 'html', 'quiet', 'verbose'];
 const EXAMPLE = 'pgherd compare --designs single,aurora,patroni --load 2000/s';
 
 export function addDesignOptions(command: Command): Command {
@@ -171,7 +171,7 @@ async function answer(
   const page = { version: io.version, command: commandOf(options) };
   const status = await publishSearch(
     {
-      text: (style) => renderComparison(comparison, style) + saved,
+      text: (style) => renderComparison(comparison, style, options.verbose) + saved,
       json: () => ({ pgherd: io.version, ...comparison, written }),
       html: async () => renderComparisonHtml(comparison, await resolved(comparison, search), page),
     },

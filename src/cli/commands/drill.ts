@@ -59,7 +59,8 @@ export function addDrill(program: Command, io: Io, finish: (status: ExitStatus) 
       wholeNumber(1, MOST_MOMENTS),
     )
     .option('--no-remedies', 'try no remedies')
-    .option('--all', 'print every failure, each remedy in full, and the failure rates')
+    .option('--verbose', 'print every failure, each remedy in full, and the failure rates')
+    .option('--all', 'the same as --verbose')
     .option(
       '--rto <time>',
       'require that no single failure causes more downtime',

@@ -14,6 +14,7 @@ export interface ImportOptions extends GivenHardware {
   sample?: number;
   period?: number;
   protocol?: string;
+  verbose?: boolean;
   fit: boolean;
 }
 
@@ -65,6 +66,7 @@ export function addImport(program: Command, io: Io, finish: (status: ExitStatus)
       ]),
     )
     .option('--no-fit', "do not fit the scenario to the server's measurements")
+    .option('--verbose', 'also list what was taken from the sources, and compare the statements')
     .addHelpText('after', EXAMPLES)
     .action(async (sources: string[], options: ImportOptions) => {
       const { importCommand } = await import('../import/command.ts');

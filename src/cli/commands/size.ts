@@ -9,6 +9,8 @@ import { renderSizingHtml } from '../../report/html/sizing.ts';
 import { leadOf } from '../../report/sizing-figures.ts';
 import { ladderText } from '../../report/terminal/ladder.ts';
 import { renderSizing, winnerText } from '../../report/terminal/sizing.ts';
+import { sizingSummary } from '../../report/terminal/sizing-summary.ts';
+import type { Style } from '../../report/terminal/style.ts';
 import { peakLoad } from '../../scenario/offered-load.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import { ladderAtPeak } from '../../studies/ladder/at-peak.ts';
@@ -78,6 +80,7 @@ export function addSize(program: Command, io: Io, finish: (status: ExitStatus) =
     .option('--no-ladder', "do not try the scaling steps on today's hardware")
     .option('--out <file>', 'file for the recommended scenario (default: SCENARIO-sized.yaml)')
     .option('--force', 'replace the file that --out names if it exists')
+    .option('--verbose', 'also print the bill, the other candidates and each step of the ladder')
     .option('--html <file>', 'write the result as an HTML page');
   addSearchOptions(command)
     .addHelpText('after', EXAMPLES)
@@ -125,8 +128,7 @@ async function sizeCommand(
   const status = await publishSearch(
     {
       text: (style) =>
-        renderSizing(sizing, style) +
-        (ladder === null ? '' : `\n${ladderText(ladder, style).join('\n')}\n`) +
+        (options.verbose ? fullText : sizingSummary)(sizing, ladder, style) +
         (written === null ? '' : `\nwrote ${leadOf(sizing)!.label} to ${written}\n`),
       json: () => ({ pgherd: io.version, ...sizing, ladder, written }),
       html: () => renderSizingHtml(sizing, io.version, ladder, reportAssets(), command),
@@ -136,6 +138,11 @@ async function sizeCommand(
     io,
   );
   return failure === null ? status : refuse([`pgherd: ${failure}`], io);
+}
+
+function fullText(sizing: Sizing, ladder: Ladder | null, style: Style): string {
+  const steps = ladder === null ? '' : `\n${ladderText(ladder, style).join('\n')}\n`;
+  return renderSizing(sizing, style) + steps;
 }
 
 function ladderFor(sizing: Sizing, search: Search): Promise<Ladder> {

@@ -14,8 +14,11 @@ export interface VerifyOptions {
   /** A fraction. */
   cpu?: number;
   json?: string;
+  verbose?: boolean;
   quiet?: boolean;
 }
+
+const VERBOSE = 'compare the statements even if the match is good';
 
 const VERIFY_EXAMPLES = `
 Without a source, the scenario is compared with its own \`measured\` section. A source is the
@@ -61,6 +64,7 @@ export function addVerify(program: Command, io: Io, finish: (status: ExitStatus)
       '--json <file>',
       'write the result as JSON; use - to print only JSON to standard output',
     )
+    .option('--verbose', VERBOSE)
     .option('--quiet', 'print no results or progress; only set the exit status')
     .addHelpText('after', VERIFY_EXAMPLES)
     .action(async (file: string, sources: string[], options: VerifyOptions) => {
@@ -75,9 +79,10 @@ export function addVerify(program: Command, io: Io, finish: (status: ExitStatus)
         'scenario reproduces its `measured` section, and prints the comparison.',
     )
     .argument('<file>', 'the scenario')
+    .option('--verbose', VERBOSE)
     .addHelpText('after', FIT_EXAMPLES)
-    .action(async (file: string) => {
+    .action(async (file: string, { verbose = false }: { verbose?: boolean }) => {
       const { fitCommand } = await import('../fit/command.ts');
-      finish(await fitCommand(file, io));
+      finish(await fitCommand(file, verbose, io));
     });
 }

@@ -107,7 +107,8 @@ async function answer(
   const status = await publishSearch(
     {
       text: (style) =>
-        renderDrill(result, style, options.all) + savedNote(result, written, options),
+        renderDrill(result, style, options.verbose ?? options.all) +
+        savedNote(result, written, options),
       json: () => ({ pgherd: io.version, ...result, written }),
       html: () => renderDrillHtml(result, run.scenario, page),
     },

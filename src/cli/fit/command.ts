@@ -23,7 +23,7 @@ export interface FittedText {
   readonly verification: Verification;
 }
 
-export async function fitCommand(file: string, io: Io): Promise<ExitStatus> {
+export async function fitCommand(file: string, verbose: boolean, io: Io): Promise<ExitStatus> {
   if (!isFile(file)) return refuse([`pgherd: ${file}: no such file`], io);
   const options = { baseOnly: true, jobs: 1, warns: false };
   return withSearch(file, options, io, async ({ source, requests, simulator }) => {
@@ -37,7 +37,7 @@ export async function fitCommand(file: string, io: Io): Promise<ExitStatus> {
         );
       const failure = writeWhole(file, text);
       if (failure !== null) return refuse([`pgherd: ${failure}`], io);
-      io.stdout.write(`${verificationText(verification, styleFor(io.stdout, io.env))}\n`);
+      io.stdout.write(`${verificationText(verification, styleFor(io.stdout, io.env), verbose)}\n`);
       io.stdout.write(`Wrote ${file}\n`);
       return verification.verdict === 'poor' ? EXIT.failed : EXIT.held;
     } catch (error) {

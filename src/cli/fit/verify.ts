@@ -34,7 +34,7 @@ export function verifyCommand(
       const about = { version: io.version, scenario: scenario.name, variant: run.variant, seed };
       return await publishSearch(
         {
-          text: (style) => verificationText(verification, style),
+          text: (style) => verificationText(verification, style, options.verbose),
           json: () => ({ ...about, ...verification }),
         },
         verification.verdict === 'poor' ? EXIT.failed : EXIT.held,

@@ -3,7 +3,7 @@ import { scenarioName } from '../../import/draft.ts';
 import { importScenario } from '../../import/import.ts';
 import { isServerUrl } from '../../import/live/connection.ts';
 import { ImportError } from '../../import/reader.ts';
-import { renderNotes } from '../../import/report.ts';
+import { notesSummary, renderNotes } from '../../import/report.ts';
 import { printable } from '../../import/secrets.ts';
 import { suspendHandler } from '../../platform/interrupt.ts';
 import type { Output } from '../../platform/output.ts';
@@ -76,12 +76,15 @@ async function runImport(
   const fitted =
     imported.isMeasured && options.fit ? await fitImported(sourceOf(imported), io) : null;
   const scenario = fitted?.text ?? imported.scenario;
-  const reportOn = (output: Output) =>
-    renderNotes(notes) +
-    (fitted ? `${verificationText(fitted.verification, styleFor(output, io.env))}\n` : '');
+  const reportOn = (output: Output) => {
+    const { verbose = false } = options;
+    const match =
+      fitted && verificationText(fitted.verification, styleFor(output, io.env), verbose);
+    return `${notesSummary(notes)}\n${match ? `\n${match}` : ''}${renderNotes(notes, verbose)}`;
+  };
   if (paths === null) {
     io.stdout.write(scenario);
-    io.stderr.write(reportOn(io.stderr));
+    io.stderr.write(`The scenario is on standard output.\n${reportOn(io.stderr)}`);
     return;
   }
   const written = [
@@ -93,10 +96,10 @@ async function runImport(
     .map(([path]) => path)
     .reverse()
     .join(' and ');
-  io.stdout.write(reportOn(io.stdout));
   io.stdout.write(
     `Wrote ${listed}; try \`${commandLine(['pgherd', 'run', pathArgument(output)])}\`\n`,
   );
+  io.stdout.write(reportOn(io.stdout));
 }
 
 /** Returns null after a warning if the fit fails, since the scenario is of use without it. */

@@ -29,7 +29,7 @@ export function renderCapacityHtml(
 ): string {
   const { scenario, variants, version } = report;
   const names = pointNames(variants.map(({ variant }) => variant));
-  const warnings = warningsOf(variants, names);
+  const warnings = warningsOf(variants, names).map(({ text }) => text);
   const notes = notesOf(variants).map((text) => html`<p class="why">${text}</p>`);
   const summary = table(summaryRows(variants, names), { text: [4, 5] });
   const passed = variants.some(isPoorMatch) ? 'inconclusive' : 'held';

@@ -2,14 +2,20 @@
 
 import { formatNumber, formatSeconds } from '../../kernel/format.ts';
 import { isPoorMatch } from '../../measure/match.ts';
+import type { Run } from '../../scenario/variants.ts';
 import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
 import { matchLines } from '../match.ts';
+import { type NamedRow, namedLines } from '../reference/summary.ts';
+import { blocksText } from '../terminal/blocks.ts';
+import { studyWarningLines } from '../terminal/study-warnings.ts';
 import { type Style, shorten, wrap } from '../terminal/style.ts';
 import { pointNames } from '../terminal/tables.ts';
 import { axesOf, curveOf } from './curve.ts';
 import {
-  answerOf,
+  beyondOf,
+  caveatsOf,
   criterionOf,
+  headlineOf,
   meetsSloToday,
   notesOf,
   summaryRows,
@@ -24,25 +30,50 @@ const LETTERS = 'abcdefgh';
 /** The columns of the summary that hold numbers. */
 const NUMERIC = [1, 2, 3];
 
-export function renderCapacityText({ scenario, variants }: CapacityReport, style: Style): string {
+const MORE = '--verbose adds the latency curve and the method.';
+
+export interface CapacityView {
+  readonly isFull?: boolean | undefined;
+  /** The name and title of each variant, in the report's order. */
+  readonly runs?: readonly Pick<Run, 'name' | 'title'>[];
+}
+
+export function renderCapacityText(
+  report: CapacityReport,
+  style: Style,
+  { isFull = false, runs = [] }: CapacityView = {},
+): string {
+  const variants = report.variants.map((each, i) => ({
+    ...each,
+    variant: runs[i]?.name ?? each.variant,
+  }));
+  const { scenario } = report;
   const names = pointNames(variants.map(({ variant }) => variant));
   const paragraph = (text: string, paint: (line: string) => string = (line) => line) =>
     wrap(text, style.width - 2, 2).map((line) => `  ${paint(line)}`);
+  const titles = runs.flatMap(({ title }, i): NamedRow[] => (title ? [[names[i]!, title]] : []));
   const first = variants[0]!;
   const subject =
     variants.length > 1 || names[0] !== 'base' ? `${scenario}, ${names[0]}` : scenario;
+  const beyond = beyondOf(first);
   const sections = [
-    wrap(`${subject}: ${answerOf(first)}`, style.width).map((line) =>
+    wrap(`${subject}: ${headlineOf(first)}`, style.width).map((line) =>
       meetsSloToday(first) && !isPoorMatch(first) ? style.strong(line) : style.bad(line),
     ),
-    [...matchLines(variants, style, '  '), ...paragraph(criterionOf(variants))],
     summary(variants, names, style),
-    plot(variants.slice(0, LETTERS.length), names, style),
-    warningsOf(variants, names).flatMap((text) => paragraph(`warning: ${text}`, style.doubtful)),
-    notesOf(variants).flatMap((text) => paragraph(text, style.faint)),
+    namedLines(titles, style, true),
+    [
+      ...(beyond ? paragraph(variants.length > 1 ? `${names[0]}: ${beyond}` : beyond) : []),
+      ...paragraph(criterionOf(variants)),
+      ...matchLines(variants, style, '  '),
+    ],
+    isFull ? plot(variants.slice(0, LETTERS.length), names, style) : [],
+    studyWarningLines(warningsOf(variants, names), style, isFull),
+    (isFull ? notesOf(variants) : [...caveatsOf(variants), MORE]).flatMap((text) =>
+      paragraph(text, style.faint),
+    ),
   ];
-  const shown = sections.filter(({ length }) => length > 0);
-  return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+  return blocksText(sections);
 }
 
 function summary(variants: readonly VariantCapacity[], names: string[], style: Style): string[] {

@@ -3,6 +3,7 @@
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../kernel/format.ts';
 import { isPoorMatch } from '../../measure/match.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
+import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import { closeCapacities } from '../../studies/capacity/range.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
@@ -30,8 +31,13 @@ export function tps(load: number): string {
   return `${formatNumber(significant(load, 3))} tps`;
 }
 
-/** Returns the answer for one variant, in two or three sentences. */
+/** Returns the capacity of one variant and what limits it. */
 export function answerOf(found: VariantCapacity): string {
+  return `${headlineOf(found)} ${beyondOf(found)}`.trim();
+}
+
+/** Returns the capacity of one variant and its headroom, in two sentences. */
+export function headlineOf(found: VariantCapacity): string {
   if (!isPoorMatch(found)) return findingOf(found);
   const { capacity } = found;
   const figure = capacity ? `reaches ${tps(capacity.load)}` : 'passes at no load';
@@ -59,16 +65,23 @@ function findingOf(found: VariantCapacity): string {
     ? `${own[0]!.toUpperCase()}${own.slice(1)} fails.`
     : `That is ${times(headroom!)} ${own}.`;
   const amount = `${outcome === 'at least' ? 'at least ' : ''}${loadOf(capacity, found)}`;
+  const unmeasured = found.ranges ? '; no measurement gives its error' : '';
+  const range = found.range
+    ? `, or ${rangeText(found.range)} within the model's error`
+    : unmeasured;
+  return `Capacity is ${amount}${range}. ${relation}`;
+}
+
+/** Says what happens above the capacity; empty if the capacity is unknown. */
+export function beyondOf(found: VariantCapacity): string {
+  const { capacity, next, outcome } = found;
+  if (capacity === null || isPoorMatch(found)) return '';
   const beyond = next
     ? `At ${loadOf(next, found, true)}${remarkOn(next, found)}, ${failureOf(next)}.`
     : outcome === 'plateau'
       ? 'More sessions add latency but no throughput.'
       : 'The search cannot go higher.';
-  const unmeasured = found.ranges ? '; no measurement gives its error' : '';
-  const range = found.range
-    ? `, or ${rangeText(found.range)} within the model's error`
-    : unmeasured;
-  return [`Capacity is ${amount}${range}.`, relation, beyond, limitOf(found)].join(' ').trim();
+  return `${beyond} ${limitOf(found)}`.trim();
 }
 
 /** Returns one row per variant, below a header. */
@@ -105,15 +118,25 @@ export function probeRows(found: VariantCapacity): string[][] {
 }
 
 /** Returns the warnings of all variants. One that applies to only some of them names those. */
-export function warningsOf(variants: Variants, names: readonly string[]): string[] {
-  const where = new Map<string, string[]>();
+export function warningsOf(variants: Variants, names: readonly string[]): Warning[] {
+  const byText = new Map<string, { warning: Warning; where: Set<string> }>();
   for (const [i, found] of variants.entries()) {
-    for (const text of new Set([...checkWarnings(found), ...found.warnings]))
-      where.set(text, [...(where.get(text) ?? []), names[i]!]);
+    const ofChecks = checkWarnings(found).map((text): Warning => ({ code: 'undecided', text }));
+    for (const warning of [...ofChecks, ...codedWarnings(found)]) {
+      const where = byText.get(warning.text)?.where ?? new Set<string>();
+      byText.set(warning.text, { warning, where: where.add(names[i]!) });
+    }
   }
-  return [...where].map(([text, some]) =>
-    some.length === variants.length ? text : `${some.join('; ')}: ${text}`,
+  return [...byText].map(([text, { warning, where }]) =>
+    where.size === variants.length
+      ? warning
+      : { ...warning, text: `${[...where].join('; ')}: ${text}` },
   );
+}
+
+/** Names the variants that the model cannot tell apart, and the basis of its error. */
+export function caveatsOf(variants: Variants): string[] {
+  return [...closeCallNotes(closeCapacities(variants), variants), ...confidenceNotes(variants)];
 }
 
 /** Describes the criterion, the method and its resolution, and the model's error. */

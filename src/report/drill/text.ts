@@ -1,7 +1,10 @@
 /** Renders a drill for the terminal: on one screen, or in full. */
 import { counted } from '../../kernel/format.ts';
+import { codedWarnings } from '../../measure/warnings.ts';
 import type { Drill } from '../../studies/drill/result.ts';
 import { withEscapedControls } from '../control-characters.ts';
+import { blocksText } from '../terminal/blocks.ts';
+import { studyWarningLines } from '../terminal/study-warnings.ts';
 import { type Style, shorten, table, wrap } from '../terminal/style.ts';
 import { changeLines, remedyText } from './remedy-wording.ts';
 import {
@@ -18,16 +21,13 @@ import {
 
 const MOST_ROWS = 14;
 const MOST_CHANGE_LINES = 2;
-const MOST_WARNINGS = 3;
-const MORE = 'Most rates are assumed; --all shows them, and every failure.';
+const MORE = 'Most rates are assumed; --verbose shows them, and every failure.';
 
 export function renderDrill(given: Drill, style: Style, isFull = false): string {
   const drill = withEscapedControls(given);
-  const { requirements, warnings } = drill;
+  const { requirements } = drill;
   const lines = (texts: readonly string[]) => texts.flatMap((text) => wrap(text, style.width, 2));
   const paints = { held: style.good, failed: style.bad, undecided: style.doubtful };
-  const warned = warnings.slice(0, isFull ? undefined : MOST_WARNINGS);
-  const hidden = warnings.length - warned.length;
   const blocks = [
     [
       ...wrap(answerText(drill), style.width).map(style.strong),
@@ -42,14 +42,10 @@ export function renderDrill(given: Drill, style: Style, isFull = false): string 
         [methodText(drill), ...(isFull ? drill.assumptions : [MORE])].join(' '),
         style.width,
       ).map(style.faint),
-      ...lines([
-        ...warned.map((text) => `warning: ${text}`),
-        ...(hidden > 0 ? [`--all shows ${counted(hidden, 'more warning')}`] : []),
-      ]).map(style.doubtful),
+      ...studyWarningLines(codedWarnings(drill), style, isFull),
     ],
   ];
-  const shown = blocks.filter(({ length }) => length > 0);
-  return `${shown.map((block) => block.join('\n')).join('\n\n')}\n`;
+  return blocksText(blocks);
 }
 
 function everyFailure({ failures, year }: Drill, style: Style): string[] {
@@ -116,7 +112,7 @@ function packed(changes: readonly string[], width: number): string[] {
     if (i > 0 && `${lines.at(-1)}, ${change},`.length <= width)
       lines.push(`${lines.pop()}, ${change}`);
     else if (lines.length < MOST_CHANGE_LINES) lines.push(change);
-    else return [...lines, `and ${counted(changes.length - i, 'more change')} (--all)`];
+    else return [...lines, `and ${counted(changes.length - i, 'more change')} (--verbose)`];
   }
   return lines;
 }

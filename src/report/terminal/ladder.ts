@@ -15,12 +15,10 @@ const DEPTH_OF_SET = 3;
 export function ladderText(given: Ladder, style: Style): string[] {
   const ladder = withEscapedControls(given);
   const { today, rungs, first } = ladder;
-  const heading = wrap(`Scaling ladder on today's hardware: ${answerOf(ladder)}`, style.width);
   const unneeded = rungs.filter(({ status }) => status === 'not needed').map(({ step }) => step);
   const standing = today.suffices ? style.good('suffices') : style.bad('falls short');
   return [
-    ...heading.map(style.strong),
-    ...uncheckedLines(ladder, style),
+    ...ladderAnswer(given, style),
     '',
     `${label('today')}${standing}`,
     ...outcomeLines(today, style),
@@ -29,6 +27,17 @@ export function ladderText(given: Ladder, style: Style): string[] {
       ? ['', style.faint(`  Not needed: ${unneeded.join(', ')}`)]
       : []),
   ];
+}
+
+/** Names the first step that suffices, its guesses, and the requirements that were not checked. */
+export function ladderAnswer(given: Ladder, style: Style): string[] {
+  const ladder = withEscapedControls(given);
+  const heading = wrap(`Scaling ladder on today's hardware: ${answerOf(ladder)}`, style.width);
+  const guesses = ladder.rungs.flatMap(
+    (rung) => (rung.status === 'suffices' && rung.guesses) || [],
+  );
+  const notes = guesses.flatMap((guess) => wrap(`note: ${guess}`, style.width, 2));
+  return [...heading.map(style.strong), ...uncheckedLines(ladder, style), ...notes];
 }
 
 function uncheckedLines({ unchecked }: Ladder, style: Style): string[] {
@@ -60,7 +69,9 @@ function rungLines(rung: Rung, style: Style): string[] {
     ...title,
     ...outcomeLines(rung.outcome, style),
     ...(rung.adds.length > 0 ? paragraph(`adds: ${rung.adds.join('; ')}`, style) : []),
-    ...(rung.guesses ?? []).flatMap((guess) => paragraph(`note: ${guess}`, style)),
+    ...((rung.status !== 'suffices' && rung.guesses) || []).flatMap((guess) =>
+      paragraph(`note: ${guess}`, style),
+    ),
     ...changeLines(rung, style),
   ];
 }

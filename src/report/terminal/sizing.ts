@@ -2,7 +2,7 @@
 
 import { Document, isMap, isSeq, visit } from 'yaml';
 import { isPoorMatch } from '../../measure/match.ts';
-import type { Warning } from '../../measure/warnings.ts';
+import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import type { Sizing, Winner } from '../../studies/size/result.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { matchLines } from '../match.ts';
@@ -23,6 +23,8 @@ import {
   poorMatchText,
   reasonText,
 } from '../sizing-figures.ts';
+import { blocksText } from './blocks.ts';
+import { studyWarningLines } from './study-warnings.ts';
 import { type Style, table, wrap } from './style.ts';
 
 /** The first words of a written scenario, by which a later search recognizes its own output. */
@@ -30,7 +32,7 @@ export const WINNER_HEADER = '# Written by `pgherd size`';
 
 export function renderSizing(given: Sizing, style: Style): string {
   const sizing = withEscapedControls(given);
-  const { scenario, variant, warnings } = sizing;
+  const { scenario, variant } = sizing;
   const winner = leadOf(sizing);
   const excluded = exclusionLines(sizing, winner ? ['unavailable'] : ['unavailable', 'pruned']);
   const title = style.strong(`${scenario}${variant === 'base' ? '' : `, ${variant}`}`);
@@ -47,13 +49,12 @@ export function renderSizing(given: Sizing, style: Style): string {
   const sections = [
     ...(isPoorMatch(sizing) ? unreliable() : answer()),
     [style.strong('search'), ...indented([countsText(sizing), ...excluded], style)],
-    warnings.flatMap((text) => wrap(`warning: ${text}`, style.width, 2).map(style.doubtful)),
+    studyWarningLines(codedWarnings(sizing), style, true),
   ];
-  const shown = sections.filter((lines) => lines.length > 0);
-  return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+  return blocksText(sections);
 }
 
-function indented(texts: readonly string[], style: Style, by = 2): string[] {
+export function indented(texts: readonly string[], style: Style, by = 2): string[] {
   return texts.flatMap((text) => wrap(text, style.width - by, 2).map((l) => ' '.repeat(by) + l));
 }
 
@@ -88,7 +89,7 @@ function winnerSections(sizing: Sizing, winner: Winner, style: Style): string[][
   ];
 }
 
-function missSection(sizing: Sizing, style: Style): string[] {
+export function missSection(sizing: Sizing, style: Style): string[] {
   const { nearestMiss: miss } = sizing;
   const heading = style.bad('✗ no candidate meets the requirements');
   const unknown = sizing.candidates.find((each) => each.checks.some((check) => check.undecided));

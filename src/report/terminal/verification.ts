@@ -8,6 +8,7 @@ import {
 } from '../../kernel/format.ts';
 import { type Compared, ratioOf } from '../../measure/match.ts';
 import type { ComparedStatement, Verification } from '../../studies/fit/verify.ts';
+import { blocksText } from './blocks.ts';
 import { type Style, shorten, table, wrap } from './style.ts';
 
 const VERDICTS = {
@@ -25,8 +26,10 @@ const SAME_LOAD = 1.2;
 const LEAST_COVERAGE = 0.95;
 /** The share of the time from which a statement gets a note of its own. */
 const NOTABLE = 0.05;
+const MORE = '`pgherd verify FILE --verbose` compares the statements.';
 
-export function verificationText(verification: Verification, style: Style): string {
+/** A good match lists its statements only if `isFull`. In any other, they show what is wrong. */
+export function verificationText(verification: Verification, style: Style, isFull = false): string {
   const { verdict, reasons } = verification;
   const paint = { good: style.good, fair: style.doubtful, poor: style.bad }[verdict];
   const isList = reasons.length > 1;
@@ -35,10 +38,10 @@ export function verificationText(verification: Verification, style: Style): stri
   const paragraphs = [
     [...wrap(`${VERDICTS[verdict]}${because}`, style.width).map(paint), ...listed],
     table(totalRows(verification), style),
-    statementLines(verification, style),
+    isFull || verdict !== 'good' ? statementLines(verification, style) : [style.faint(MORE)],
     notesOn(verification).flatMap((note) => wrap(note, style.width)),
   ];
-  return paragraphs.flatMap((lines) => (lines[0] ? `${lines.join('\n')}\n` : [])).join('\n');
+  return blocksText(paragraphs);
 }
 
 function totalRows({ totals, overlap }: Verification): string[][] {

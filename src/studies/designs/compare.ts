@@ -6,12 +6,14 @@ import { CannotWire } from '../../components/wiring/rules.ts';
 import { read } from '../../measure/reading.ts';
 import { codedWarnings, type Warning, warningFields } from '../../measure/warnings.ts';
 import { matchField } from '../../run/match-warnings.ts';
+import { referencesInSlo } from '../../scenario/checks/references.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { type Estimate, estimateAvailability } from '../drill/availability.ts';
 import type { Simulator } from '../simulator.ts';
 import { problemsText, type Trial } from '../size/candidate.ts';
 import { doing } from '../size/current.ts';
 import { addStandardFailure } from '../size/failure.ts';
+import { CannotSize } from '../size/plan.ts';
 import { changesTo, copyOf } from '../size/values.ts';
 import { expectedTps } from '../window.ts';
 import type { Application } from './application.ts';
@@ -59,6 +61,8 @@ export async function compareDesigns(
   options: DesignOptions,
 ): Promise<DesignComparison> {
   const { application, seed = run.scenario.seed, onStep = () => {} } = options;
+  const references = referencesInSlo(run);
+  if (references.length > 0) throw new CannotSize(references);
   onStep('running the scenario as written');
   const subject = application
     ? await typicalSubject(run, application, simulator)

@@ -1,0 +1,87 @@
+/** Renders the answer of `pgherd size` on one screen. `sizing.ts` renders the whole search. */
+import { formatPercent } from '../../kernel/format.ts';
+import { isPoorMatch } from '../../measure/match.ts';
+import { codedWarnings } from '../../measure/warnings.ts';
+import type { Ladder } from '../../studies/ladder/ladder.ts';
+import type { Sizing, Winner } from '../../studies/size/result.ts';
+import { formatDollars } from '../bill.ts';
+import { withEscapedControls } from '../control-characters.ts';
+import { matchLines } from '../match.ts';
+import { figuresText } from '../ranges.ts';
+import {
+  cheaperOf,
+  checkLines,
+  closeCallRemark,
+  costText,
+  exclusionLines,
+  leadOf,
+  marginLines,
+  poorMatchText,
+  reasonText,
+  yearText,
+} from '../sizing-figures.ts';
+import { formatValue } from '../units.ts';
+import { blocksText } from './blocks.ts';
+import { ladderAnswer } from './ladder.ts';
+import { indented, missSection } from './sizing.ts';
+import { studyWarningLines } from './study-warnings.ts';
+import { type Style, table, wrap } from './style.ts';
+
+const MORE = '--verbose adds the bill, the other candidates and each step of the ladder.';
+
+export function sizingSummary(given: Sizing, ladder: Ladder | null, style: Style): string {
+  const sizing = withEscapedControls(given);
+  const match = matchLines([sizing], style);
+  const warnings = studyWarningLines(codedWarnings(sizing), style, false);
+  if (isPoorMatch(sizing))
+    return blocksText([wrap(poorMatchText(sizing), style.width).map(style.bad), match, warnings]);
+  const lead = leadOf(sizing);
+  const excluded = indented(exclusionLines(sizing, ['unavailable', 'pruned']), style);
+  return blocksText([
+    ...(lead ? leadBlocks(sizing, lead, style) : [missSection(sizing, style), excluded]),
+    ladder ? ladderAnswer(ladder, style) : [],
+    [...match, ...warnings],
+    wrap(MORE, style.width).map(style.faint),
+  ]);
+}
+
+function leadBlocks(sizing: Sizing, lead: Winner, style: Style): string[][] {
+  const { recommended, closeCalls = [], requirements } = sizing;
+  const cheaper = cheaperOf(sizing);
+  const choice = `${lead.label}, for ${costText(lead)} a month`;
+  const answer = recommended
+    ? `Recommended: ${choice}. It is the cheapest that meets the requirements with a margin.`
+    : `The cheapest that meets the requirements is ${choice}.`;
+  const implied = requirements.filter(({ origin }) => origin === 'implied').map(({ text }) => text);
+  const checks = lead.checks.filter(({ text, holds }) => !holds || !implied.includes(text));
+  const facts = [
+    ...checkLines(sizing, { ...lead, checks }),
+    ...(lead.ranges ? [`on a real server: ${figuresText(lead.ranges.figures)}`] : []),
+    ...(recommended ? marginLines(recommended) : []),
+    ...(lead.availability ? [yearText(lead.availability)] : []),
+    ...(cheaper
+      ? [`the cheapest, ${cheaper.label}, is not recommended: ${reasonText(cheaper)}`]
+      : []),
+    ...closeCalls.map(
+      ({ designs: [, other] }) => `runner-up: ${other}${closeCallRemark(sizing, other)}`,
+    ),
+  ];
+  const rows = [
+    ['', 'a month', 'p99', 'CPU'],
+    rowOf(recommended ? 'recommended' : 'cheapest', lead.load!),
+    ...(cheaper ? [rowOf('cheapest', cheaper.load!)] : []),
+    rowOf('as written', sizing.current),
+  ];
+  return [
+    wrap(answer, style.width).map(style.strong),
+    table(rows, style),
+    indented(lead.shoppingList, style),
+    indented(facts, style),
+  ];
+}
+
+type Figures = Pick<Sizing['current'], 'monthly' | 'latencyP99' | 'cpu'>;
+
+function rowOf(name: string, { monthly, latencyP99, cpu }: Figures): string[] {
+  return [name, formatDollars(monthly), formatValue(latencyP99, 'seconds'), formatPercent(cpu)];
+}
