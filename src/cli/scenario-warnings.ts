@@ -1,5 +1,6 @@
 /** Formats the warnings that loading a scenario gave, for standard error. */
 import { shortNames } from '../report/terminal/tables.ts';
+import type { Note } from '../report/warnings.ts';
 import { formatProblem, listed, problemText, type ScenarioWarning } from '../scenario/problem.ts';
 import type { LoadedScenario, PlannedRun } from '../workers/model.ts';
 
@@ -11,20 +12,24 @@ export function scenarioWarnings(
   scenario: LoadedScenario,
   runs: readonly PlannedRun[],
   listsGuesses = false,
-): string[] {
+): Note[] {
   const shown = (all: readonly ScenarioWarning[]) =>
     listsGuesses ? all.flatMap((each) => each.guesses ?? each) : all;
   const ofBase = shown(scenario.warnings);
   const known = new Set(ofBase.map(problemText));
-  const variantsOf = new Map<string, Set<string>>();
+  const variantsOf = new Map<string, Note & { names: Set<string> }>();
   for (const { variant, warnings = [] } of runs) {
     for (const warning of shown(warnings).filter((each) => !known.has(problemText(each)))) {
       const text = formatProblem(warning);
-      variantsOf.set(text, (variantsOf.get(text) ?? new Set<string>()).add(variant));
+      const names = variantsOf.get(text)?.names ?? new Set<string>();
+      variantsOf.set(text, { code: warning.code, text, names: names.add(variant) });
     }
   }
   return [
-    ...ofBase.map(formatProblem),
-    ...[...variantsOf].map(([text, names]) => `${text} (in ${listed(shortNames([...names]), 3)})`),
+    ...ofBase.map((each) => ({ code: each.code, text: formatProblem(each) })),
+    ...[...variantsOf.values()].map(({ code, text, names }) => ({
+      code,
+      text: `${text} (in ${listed(shortNames([...names]), 3)})`,
+    })),
   ];
 }

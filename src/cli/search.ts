@@ -3,7 +3,9 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { toSeconds } from '../kernel/time.ts';
 import { writeWhole } from '../platform/output-files.ts';
+import { rankedTexts } from '../report/terminal/study-warnings.ts';
 import type { Style } from '../report/terminal/style.ts';
+import { earlyWarnings } from '../report/warnings.ts';
 import { impliedBy } from '../scenario/document/changes.ts';
 import { formatProblem } from '../scenario/problem.ts';
 import type { SimulationRequest, Simulator } from '../studies/simulator.ts';
@@ -28,6 +30,7 @@ export interface SearchOptions {
   jobs?: number;
   json?: string;
   html?: string;
+  verbose?: boolean;
   quiet?: boolean;
   /** False leaves out the scenario's own warnings. */
   warns?: boolean;
@@ -86,19 +89,26 @@ export async function withSearch(
   if (refusals.flat().length > 0)
     return refuse([...new Set(refusals.flat().map(formatProblem))], io);
   const chosen = tasks.map(({ run }) => scenario.runs[run]!);
-  if (!options.quiet && options.warns !== false)
-    for (const text of scenarioWarnings(scenario, chosen)) warn(io, text);
+  const warnings =
+    options.quiet || options.warns === false ? [] : scenarioWarnings(scenario, chosen);
+  // A likely mistake is worth knowing before a long search. The others follow the answer.
+  const early = earlyWarnings(warnings);
+  for (const { text } of early) warn(io, text);
   const progress = new SearchProgress(new StatusLine(io.stderr, options.quiet === true));
   const jobs = options.jobs ?? availableParallelism();
   const { derive, simulate } = simulatorFor(source, { jobs, ...progress.hooks() }, io);
   try {
-    return await body({
+    const status = await body({
       source,
       scenario,
       requests: tasks.map(({ run, seed }) => ({ run: scenario.runs[run]!.run!, seed })),
       simulator: { derive, simulate: (batch) => simulate(batch).finally(() => progress.clear()) },
       announce: (step) => progress.announce(step),
     });
+    const late = warnings.filter((each) => !early.includes(each));
+    for (const text of rankedTexts(late, () => options.verbose === true))
+      io.stderr.write(`${text}\n`);
+    return status;
   } catch (thrown) {
     if (!(thrown instanceof SearchStopped)) throw thrown;
     if (thrown.fault === null || thrown.candidate === null) return EXIT.interrupted;

@@ -1,7 +1,8 @@
 /** The names and titles under which people see the variants. JSON and exports keep `base`. */
-import type { RunResult } from '../measure/result.ts';
+
 import { pointName, valueText } from '../scenario/document/sweep.ts';
 import { listed } from '../scenario/problem.ts';
+import type { Run } from '../scenario/variants.ts';
 import type { Report } from './report.ts';
 
 /** Returns the report with the base under its own name, if the scenario gives it one. */
@@ -30,7 +31,10 @@ const MOST_CHANGES = 2;
  * Returns a variant's title on one line, or else its first changes. Empty if that would only repeat
  * its name or the scenario's title.
  */
-export function descriptionOf({ variant, title, set }: RunResult, { scenario }: Report): string {
+export function descriptionOf(
+  { variant, title, set }: Pick<Run, 'variant' | 'set'> & { readonly title?: string },
+  { scenario }: { readonly scenario: Pick<Report['scenario'], 'name' | 'title'> },
+): string {
   if (title && ![variant, scenario.title, scenario.name].includes(title))
     return title.trim().replace(/\s+/g, ' ');
   if (variant === pointName(set)) return '';

@@ -29,7 +29,7 @@ describe('an unused definition', () => {
     const text = (more) =>
       minimal(`variants: {v: {set: {odyssey.o: {server: db}, ${more}}}}`, PAIR);
     const loaded = load(text(''));
-    const [line] = scenarioWarnings(loaded, loaded.runs);
+    const [{ text: line }] = scenarioWarnings(loaded, loaded.runs);
     expect(line).toMatch(/\(in v\)$/);
     expect(warned(text(/`(.*)`/.exec(line)[1]), 'unused-definition')).toEqual([]);
   });

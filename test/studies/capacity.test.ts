@@ -22,7 +22,12 @@ workload:
   expect(bottleneck?.name).toBe('app sessions');
   const report = { version: '0', scenario: '<b>', variants: found.variants };
   expect(renderCapacityText(report, plainStyle())).toContain('the 2 sessions of app');
-  expect(renderCapacityText(report, plainStyle())).not.toMatch(/window/i);
+  const [brief, full] = [false, true].map((isFull) =>
+    renderCapacityText(report, plainStyle(), { isFull }),
+  );
+  expect(brief).toMatch(/^<b>: Capacity is/);
+  expect([brief, full].map((text) => text.includes('against load'))).toEqual([false, true]);
+  expect(full).not.toMatch(/window/i);
   expect(renderCapacityHtml(report)).toContain('Capacity of &lt;b&gt;');
 }, 120_000);
 

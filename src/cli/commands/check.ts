@@ -1,5 +1,7 @@
+import { rankedTexts } from '../../report/terminal/study-warnings.ts';
 import { shortNames } from '../../report/terminal/tables.ts';
 import { formatProblem } from '../../scenario/problem.ts';
+import type { PlannedRun, Source } from '../../workers/model.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
@@ -33,7 +35,7 @@ export async function checkCommand(
 
 async function checkOne(
   file: string,
-  { set = [], questions: simulates = false }: CheckOptions,
+  options: CheckOptions,
   estimates: boolean,
   io: Io,
 ): Promise<boolean> {
@@ -42,14 +44,26 @@ async function checkOne(
     io.stderr.write(`pgherd: ${found.message}\n`);
     return false;
   }
-  const loaded = await io.model.load(found.source, set);
+  const loaded = await io.model.load(found.source, options.set ?? []);
   if (!loaded.ok) {
     for (const problem of loaded.problems) io.stderr.write(`${formatProblem(problem)}\n`);
     return false;
   }
   const { runs } = loaded.scenario;
-  for (const text of scenarioWarnings(loaded.scenario, runs, true))
-    io.stderr.write(`warning: ${text}\n`);
+  const isValid = await printVerdict(found.source, runs, options, estimates, io);
+  for (const text of rankedTexts(scenarioWarnings(loaded.scenario, runs, true), () => true))
+    io.stderr.write(`${text}\n`);
+  return isValid;
+}
+
+/** Prints why the runs cannot start, or else their names. Returns whether they can. */
+async function printVerdict(
+  source: Source,
+  runs: readonly PlannedRun[],
+  { set = [], questions: simulates = false }: CheckOptions,
+  estimates: boolean,
+  io: Io,
+): Promise<boolean> {
   const refusals = new Set<string>(); // report an error shared by several runs once
   for (const run of runs) {
     for (const problem of await run.refusals()) refusals.add(formatProblem(problem));
@@ -59,14 +73,15 @@ async function checkOne(
   // With --set, the player leaves the questions out.
   const hasQuestions = set.length === 0 && runs[0]?.run?.scenario.questions !== undefined;
   const questions = hasQuestions
-    ? await (await import('../play/questions.ts')).checkQuestions(found.source, simulates)
+    ? await (await import('../play/questions.ts')).checkQuestions(source, simulates)
     : { problems: [], lines: simulates ? ['no questions'] : [] };
   for (const problem of questions.problems) io.stderr.write(`${formatProblem(problem)}\n`);
   if (questions.problems.length > 0) return false;
-  const names = shortNames(runs.map((run) => run.variant)).slice(0, MOST_NAMES);
+  const all = runs.map(({ run, variant }) => run?.name ?? variant);
+  const names = shortNames(all).slice(0, MOST_NAMES);
   const more = runs.length > MOST_NAMES ? ` and ${runs.length - MOST_NAMES} more` : '';
   const count = runs.length === 1 ? '1 run' : `${runs.length} runs`;
-  io.stdout.write(`${found.source.file}: valid, ${count}: ${names.join(', ')}${more}\n`);
+  io.stdout.write(`${source.file}: valid, ${count}: ${names.join(', ')}${more}\n`);
   for (const line of questions.lines) io.stdout.write(`  ${line}\n`);
   const resolved = runs.flatMap(({ run }) => run ?? []);
   if (estimates && resolved.length > 0)

@@ -5,6 +5,7 @@ import { isPoorMatch } from '../../measure/match.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
 import { matchLines } from '../match.ts';
+import { descriptionOf } from '../names.ts';
 import { type NamedRow, namedLines } from '../reference/summary.ts';
 import { blocksText } from '../terminal/blocks.ts';
 import { studyWarningLines } from '../terminal/study-warnings.ts';
@@ -34,8 +35,8 @@ const MORE = '--verbose adds the latency curve and the method.';
 
 export interface CapacityView {
   readonly isFull?: boolean | undefined;
-  /** The name and title of each variant, in the report's order. */
-  readonly runs?: readonly Pick<Run, 'name' | 'title'>[];
+  /** The variants in the report's order, for their names and titles. */
+  readonly runs?: readonly Run[];
 }
 
 export function renderCapacityText(
@@ -51,7 +52,9 @@ export function renderCapacityText(
   const names = pointNames(variants.map(({ variant }) => variant));
   const paragraph = (text: string, paint: (line: string) => string = (line) => line) =>
     wrap(text, style.width - 2, 2).map((line) => `  ${paint(line)}`);
-  const titles = runs.flatMap(({ title }, i): NamedRow[] => (title ? [[names[i]!, title]] : []));
+  const titles = runs
+    .map((run, i): NamedRow => [names[i]!, descriptionOf(run, run)])
+    .filter(([, title]) => title !== '');
   const first = variants[0]!;
   const subject =
     variants.length > 1 || names[0] !== 'base' ? `${scenario}, ${names[0]}` : scenario;
