@@ -4,7 +4,7 @@ lesson: |
   The primary loses power, and HAProxy routes to the new one after the failover. A PgBouncer in
   front of HAProxy lengthens the outage: after a failed server login it waits for
   `server_login_retry`, 15 s, before the next. With a retry of 1 s most of that delay is gone. With
-  one PgBouncer per database host behind HAProxy there is none, but clients get errors instead of
+  one PgBouncer per database host behind HAProxy all of it is, but clients get errors instead of
   waiting in the pool.
 
   The same delay turns a short switchover into an outage of over 15 s. For planned work, send PAUSE,

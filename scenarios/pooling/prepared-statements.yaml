@@ -115,7 +115,7 @@ claims:
     source: common advice
     variant: driver-pool
     expect: [errors == 0, throughput.tps > 0]
-    fact: A client group's protocol key says whether its driver prepares statements
+    fact: docs/reference/clients.md gives the protocol for common drivers
     by_construction: without a pooler, a connection never changes its backend
   - id: D231-both-pools
     says: The application's own pool does not protect named statements from transaction pooling

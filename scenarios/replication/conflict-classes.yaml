@@ -5,9 +5,9 @@ lesson: |
   query may still see, so it prevents only snapshot conflicts. The other classes are not about rows.
   A dropped or truncated table causes a lock conflict. A dropped tablespace cancels transactions
   across the standby, because they may have temporary files there. A dropped database disconnects
-  all of its sessions at once. Each happens once here, at 20 s, 30 and 40 s, under a constant update
-  load. Without feedback, many more statements are cancelled by snapshot conflicts: once replay is
-  2 s behind, its delay limit, it no longer waits for any query.
+  all of its sessions at once. Each happens once here, in that order, under a constant update load.
+  Without feedback, many more statements are cancelled by snapshot conflicts: once replay is 2 s
+  behind, its delay limit, it no longer waits for any query.
 
   pg_stat_database_conflicts has a column for each class except the dropped database, whose counters
   are dropped with it. `feedback-bloat` shows what feedback costs the primary.

@@ -1,10 +1,10 @@
 name: lag-by-distance
 title: How long an insert takes to appear on a replica, by distance
 lesson: |
-  The exercise is to insert a row and poll the replica until it appears, over and over. Within one
-  zone it appears after two fsyncs, the network delay and replay. Polling every 10 ms finds it half
-  an interval later on average, so most of what the exercise measures is polling delay. "1 to 50 ms"
-  is the range of healthy networks.
+  The exercise is to insert a row and poll the replica until it appears. Within one zone it appears
+  after two fsyncs, the network delay and replay. Polling every 10 ms finds it half an interval
+  later on average, so most of what the exercise measures is polling delay. "1 to 50 ms" is the
+  range of healthy networks.
 
   Across an ocean the speed of light sets the minimum. Light travels 200 km per millisecond in
   fibre, and Virginia and Dublin are 5,500 km apart. That is at least 27 ms, and the real route is

@@ -10,8 +10,8 @@ lesson: |
   - A cluster manager has copied the slot to the standby (`copied`), or version 17 has done so
     (`synced`, with `failover` and `sync_replication_slots`). The subscription resumes, but the
     subscriber was ahead of the standby. It has transactions that the publisher lost, and it resumes
-    from a position that the new timeline reaches only later. **The transactions before it are
-    silently skipped.**
+    from a position that the new timeline reaches only later. **The new primary's commits before
+    that position are silently skipped.**
   - Only `synchronized_standby_slots` (`held-back`) keeps the publisher from sending WAL that the
     standby lacks, so nothing is missing and nothing is ahead. The price is that a lagging standby
     delays all subscribers.

@@ -5,11 +5,11 @@ lesson: |
   server does the work.
 
   The standby is a byte-for-byte copy of the whole cluster, on the same version. The subscriber has
-  one table and runs version 17, while the publisher runs 15. A small update costs them both CPU
-  time: the standby has to receive, flush, replay and reply, and the subscriber to receive it, find
-  the row by key, update it and commit. But the publisher pays too, to decode and send each
-  transaction. Most of that cost remains when no published table changes (`other-tables`), because
-  all WAL is decoded and filtered only at the end.
+  one table and runs version 17, while the publisher runs 15. A small update costs CPU time on both:
+  the standby has to receive, flush, replay and reply, and the subscriber to receive it, find the
+  row by key, update it and commit. But the publisher pays too, to decode and send each transaction.
+  Most of that cost remains when no published table changes (`other-tables`), because all WAL is
+  decoded and filtered only at the end.
 
   A transaction is sent only after it commits. When one transaction changes 10,000 rows (`bulk`),
   the standby has them soon after they were written. The subscriber starts only when the commit

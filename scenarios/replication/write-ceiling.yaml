@@ -2,7 +2,7 @@ name: write-ceiling
 title: Replicas multiply reads, but one primary sets the ceiling for writes
 lesson: |
   A primary has no fixed limit of 20,000 writes per second. With small transactions, data in memory
-  and a fast disk, CPU runs out first, so 16 cores commit more than 8. The results use generic CPU
+  and a fast disk, CPU runs out first, so more cores raise the ceiling. The results use generic CPU
   costs, and larger transactions lower them in proportion. Beyond the largest host, the next step is
   sharding.
 

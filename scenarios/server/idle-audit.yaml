@@ -11,8 +11,9 @@ lesson: |
   transactions take milliseconds and do not appear.
 
   The first session is not the cause. It has read one row, so it has no transaction ID and, in READ
-  COMMITTED, no snapshot. The horizon is as old as the second session, which has written.
-  `age(backend_xid)` and `age(backend_xmin)` show the difference; the duration alone does not.
+  COMMITTED, no snapshot. The horizon is as old as the second session's transaction, which has
+  written. `age(backend_xid)` and `age(backend_xmin)` show the difference; the duration alone does
+  not.
 seed: 111
 duration: 40s
 warmup: 1s

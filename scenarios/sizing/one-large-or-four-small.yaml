@@ -2,7 +2,7 @@ name: one-large-or-four-small
 title: One 16xlarge against four 4xlarge at the same price
 lesson: |
   A db.r6g.16xlarge and four db.r6g.4xlarge have the same 64 cores and the same list price, and both
-  serve about as many CPU-heavy reads a second. The four also need four disks.
+  serve about the same number of CPU-heavy reads a second. The four also need four disks.
 
   They are not the same for writes, which only the primary's 16 cores take: under a quarter of the
   throughput. When the large server crashes, nothing is served. When one of the three standbys
