@@ -12,7 +12,7 @@ export interface Output {
 }
 
 /** Lines that depend on the speed of the host. */
-const HOST_DEPENDENT = /real time|estimated run time/;
+const HOST_DEPENDENT = /real time|estimated run time|^progress: /;
 
 /** Runs the command in `cwd` with the package installed. Throws on an unexpected exit status. */
 export function runCommand({ line, status }: Command, cwd: string, env = process.env): Output {
