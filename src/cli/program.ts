@@ -263,10 +263,10 @@ function addInsights(program: Command, io: Io, finish: (status: ExitStatus) => v
     .command('explain')
     .summary('explain outages, lost commits and wait events')
     .description(
-      "Prints the scenario's lesson, runs the base configuration and explains the result. " +
+      'Runs the base configuration and explains the result. ' +
         'Each outage is broken into phases, with the setting that controls each phase and the ' +
         'simulated effect of changing it. Also shows why commits were lost, and what client ' +
-        'backends waited for.',
+        "backends waited for, then the events and the scenario's lesson.",
     )
     .argument('<file>', 'a scenario file, or the name of a bundled scenario')
     .option('--variant <name>', 'use this variant instead of the base')

@@ -36,8 +36,8 @@ export function estimationNote(runs: readonly RunResult[]): string | null {
   const range = new Set([Math.min(...factors), Math.max(...factors)].map(formatNumber));
   return (
     `~ Estimated with --fast. S: from a scaled-down copy with ${[...range].join(' to ')} times ` +
-    'less data and load. F: from short full-scale samples, weighted by the time that each stands ' +
-    'for. The samples start with warm caches and vacuumed tables of the initial size, so they ' +
+    'less data and load. F: from short full-scale runs, weighted by the time that each stands ' +
+    'for. Those runs start with warm caches and vacuumed tables of the initial size, so they ' +
     'miss rare stalls.'
   );
 }
@@ -49,10 +49,10 @@ export function estimationTables(runs: readonly RunResult[]): EstimationTable[] 
     const { estimated, variant } = run;
     if (!estimated) return [];
     const of = runs.length > 1 ? ` (${variant})` : '';
-    const head = ['sample', 'at', 'length', 'stands for', 'tps', 'p99', 'busiest'];
+    const head = ['run', 'at', 'length', 'stands for', 'tps', 'p99', 'busiest'];
     return [
       ...slowFigures(run, estimated).map(({ title, rows }) => ({ title: title + of, rows })),
-      { title: `Full-scale samples${of}`, rows: [head, ...estimated.windows.map(windowRow)] },
+      { title: `Short full-scale runs${of}`, rows: [head, ...estimated.windows.map(windowRow)] },
     ];
   });
 }

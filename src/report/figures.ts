@@ -1,24 +1,15 @@
 import { checksOf, failedChecksOf } from '../measure/checks.ts';
 import { read } from '../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../measure/result.ts';
-import { conditionName } from '../postgres/protocol/sqlstates.ts';
+import { conditionText } from '../postgres/protocol/sqlstates.ts';
 import { metricsOf, parseComparison, splitReference } from '../scenario/checks/expression.ts';
+import { metricWords } from './metric-words.ts';
 import { type Unit, unitOf } from './units.ts';
 
 const MOST_ASKED = 12;
 const MOST_ERRORS = 3;
 /** If no resource is used more than this, none of them is worth naming as the busiest. */
 const IDLE = 0.1;
-
-/** Plain words for the condition names that are long or obscure. */
-const CONDITIONS: Readonly<Record<string, string>> = {
-  '08001': 'could not connect',
-  '08007': 'commit outcome unknown',
-  '25006': 'read-only transaction',
-  '25P03': 'idle transaction timeout',
-  '28000': 'not authorized',
-  '55000': 'object in the wrong state',
-};
 
 /** Names of figures that are derived for the table; no check can use them. */
 export const DERIVED = {
@@ -177,6 +168,7 @@ const LABELS_ALONE: ReadonlyMap<string, string> = new Map([
 
 /** Returns a short label that is clear without the rows above the figure. */
 export function labelAlone({ alone, metric, label }: Figure): string {
+  if (label === metric) return metricWords(metric);
   return alone ?? LABELS_ALONE.get(metric) ?? label.trim();
 }
 
@@ -243,9 +235,8 @@ function byPeriod(whole: Figure): Figure[] {
     ...figure(`  ${label}`, inPeriod(period, metric), null, shown),
     alone: `${name} ${period} outage`,
   });
-  const before = figure(`${name}, normal running`, inPeriod('before', metric), `normal ${short}`);
   return [
-    { ...before, alone: `normal ${name}` },
+    figure(`${name}, normal running`, inPeriod('before', metric), `normal ${short}`),
     part('during', 'during outage and catch-up'),
     part('after', 'afterwards'),
     { ...whole, label: `${name}, whole run`, alone: `${name}, whole run` },
@@ -284,11 +275,6 @@ function labelOfMetric(metric: string): string {
   const [, scope, sqlstate] = /^(?:\w+\.([^.]+)\.)?errors\.([0-9A-Z]{5})$/.exec(metric) ?? [];
   if (sqlstate) return `${scope ?? 'errors'}: ${conditionText(sqlstate)}`;
   return STORAGE_FIGURES.find((each) => each.metric === metric)?.label ?? metric;
-}
-
-function conditionText(sqlstate: string): string {
-  const words = CONDITIONS[sqlstate] ?? conditionName(sqlstate).replaceAll('_', ' ');
-  return words === sqlstate ? `SQLSTATE ${sqlstate}` : `${words} (${sqlstate})`;
 }
 
 /** Returns the figures of the layout with one row per run, under their short labels. */

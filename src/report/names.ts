@@ -41,8 +41,8 @@ export function descriptionOf(
   const changes = Object.entries(set).map(([path, value]) => {
     const key = path.replace(/^(postgresql|servers|workload\.clients|workload)\./, '');
     if (value === null) return `no ${key}`;
-    const isShort = typeof value !== 'object' && /^.{0,30}$/.test(String(value));
-    return isShort ? `${key}=${valueText(value)}` : `other ${key}`;
+    const isShort = /^[^\n{]{0,30}$/.test(valueText(value));
+    return isShort ? `${key}=${valueText(value)}` : `changes ${key}`;
   });
   return listed(changes, MOST_CHANGES);
 }

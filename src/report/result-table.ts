@@ -1,6 +1,11 @@
 /** The content of the results table, which the text and HTML reports lay out. */
 
-import { isDisrupted, withoutOrdinaryGaps, worstGroup } from '../measure/outages/downtime.ts';
+import {
+  downtimesOf,
+  isDisrupted,
+  withoutOrdinaryGaps,
+  worstGroup,
+} from '../measure/outages/downtime.ts';
 import { highestOf, type Match, read, totalOf } from '../measure/reading.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Estimate } from '../measure/statistics/estimates.ts';
@@ -80,8 +85,9 @@ function cachedWithDerived(run: RunResult): RunResult {
 }
 
 /** Returns the figures of each period. A run without downtime is all normal running. */
-function periodFigures({ periods, metrics }: RunResult): Record<string, number | null> {
-  const parts = periods ?? { before: { metrics }, during: null, after: null };
+function periodFigures(run: RunResult): Record<string, number | null> {
+  const before = downtimesOf(run).length === 0 ? run : null;
+  const parts = run.periods ?? { before, during: null, after: null };
   const entries = PERIODS.flatMap((period) =>
     [...BY_PERIOD.keys()].map((name) => [
       inPeriod(period, name),

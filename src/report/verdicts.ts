@@ -40,7 +40,7 @@ const INVARIANT_LABELS = {
 /** Describes an invariant's verdict. An estimate checks invariants only in its windows. */
 export function invariantLabel(verdict: InvariantResult['verdict'], run: RunResult): string {
   const isPartial = verdict === 'not observed' && run.estimated;
-  return isPartial ? 'not violated in the samples of --fast' : INVARIANT_LABELS[verdict];
+  return isPartial ? 'not violated in the short runs of --fast' : INVARIANT_LABELS[verdict];
 }
 
 /** Returns the first run (the first seed) of each variant. */

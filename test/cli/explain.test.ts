@@ -71,6 +71,8 @@ describe('pgherd explain', () => {
     const [, other] = new RegExp(`with haproxy.inter=1s: ([\\d.]+) s instead of ${lasted} s`).exec(
       out,
     )!;
+    const answer = out.split('\n\n')[0]!.replaceAll('\n', ' ');
+    expect(answer).toContain(`of its ${lasted} s in the detection phase.`);
     const sooner = await metricsOf('haproxy.inter=1s');
     expect(Number(other)).toBeCloseTo(sooner['failover.total.max']!, 1);
     expect(out).toMatch(/client backend time by wait event, without idle time\n {4}\S+ +\d/);
@@ -89,7 +91,7 @@ describe('pgherd explain', () => {
   test('reports clients that HAProxy leaves on the old primary as recovering later', async () => {
     const handOver = ['faults=[{at: 2s, switchover: pg2}]', 'duration=14s', 'haproxy.inter=1s'];
     const { out } = await explain(light, ...setting(...handOver, 'lesson=What is to be seen.'));
-    expect(out).toMatch(/^ {2}What is to be seen\.\n\n {2}events in/);
+    expect(out).toMatch(/events in.*\n {2}lesson\n {2}What is to be seen\.\n$/s);
     const [, late] = /clients app: ([\d.]+) s of write downtime, longer than any outage/.exec(out)!;
     const [, other] = new RegExp(`haproxy.fall=1: ([\\d.]+) s instead of ${late} s`).exec(out)!;
     const group = 'clients.app.outage.write';

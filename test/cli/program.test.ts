@@ -41,7 +41,9 @@ describe('compare', () => {
     const { status, out, err } = await pgherd(['compare', small, large, '--seeds', '3']);
     expect([status, err]).toEqual([0, '']);
     expect(out).toContain('small and large\n2 scenarios, seeds 7 to 9');
-    expect(out).toMatch(/differences from small[\s\S]*throughput +\+50/);
+    expect(out).toMatch(/throughput +108\/s ± \S+ +158\/s ± \S+ \*\n/);
+    const verbose = await pgherd(['compare', small, large, '--seeds', '3', '--verbose']);
+    expect(verbose.out).toMatch(/differences from small[\s\S]*throughput +\+50/);
   });
 
   it('rejects indistinguishable scenarios and warns about different durations', async () => {

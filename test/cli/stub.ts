@@ -57,7 +57,7 @@ function load(file: string, text: string, set: readonly string[]): LoadOutcome {
       seed: SEED,
       durationSeconds: duration,
       warmupSeconds: 0,
-      warnings: warning ? [{ ...at, what: 'huge_pages', why: warning }] : [],
+      warnings: warning ? [{ ...at, code: 'ignored-key', what: 'huge_pages', why: warning }] : [],
       runs: Object.entries(document.runs).map(([variant, run]) =>
         planned(variant, run, run.duration ?? duration, set),
       ),

@@ -32,8 +32,8 @@ describe('figures', () => {
     });
     expect(figuresOf([asked, asked]).map(({ metric }) => metric)).toEqual([
       'throughput.tps',
-      'waits.IPC.SyncRep',
       'servers.pg1.wal.bytes',
+      'waits.IPC.SyncRep',
     ]);
   });
 });

@@ -92,7 +92,7 @@ describe('the page', () => {
   it('breaks down client backend time, excluding waits for the client', () => {
     const waits = { 'waits.Client.ClientRead': 0.5, 'waits.CPU': 0.1, 'waits.IPC.SyncRep': 0.4 };
     const page = renderHtml({ ...failover, runs: [run({ metrics: waits })] });
-    expect(page).toMatch(/flex:0\.8000 [^>]*>IPC\.SyncRep 80 %<.*flex:0\.2000 [^>]*>CPU 20 %</);
+    expect(page).toMatch(/flex:0\.2000 [^>]*>CPU 20 %<.*flex:0\.8000 [^>]*>IPC\.SyncRep 80 %</);
     expect(page).not.toContain('ClientRead');
   });
 
@@ -158,7 +158,7 @@ describe('the answer', () => {
     ];
     expect(answerOf(runs)).toBe(
       'async passes its checks; sync fails latency.write.p99 < 20ms (observed 30 ms). ' +
-        'There are 12 lost commits in async but none in sync. Write latency (p99) is 30 ms ' +
+        'async loses 12 acknowledged commits, while sync loses none. Write latency (p99) is 30 ms ' +
         'in sync but 5 ms in async; the monthly cost is $150 in sync but $100 in async.',
     );
   });

@@ -4,13 +4,18 @@ import { marks, peak, scale, sparkline } from '../../src/report/terminal/plot.ts
 const points = (v: (number | null)[]) => ({ t: v.map((_, i) => i), v });
 
 describe('sparkline', () => {
-  it('has eight heights, a blank for zero and a dot for unknown', () => {
-    expect(sparkline(points([0, 1, 2, 3, 4, 5, 6, 7, 8, null]), 10, 8)).toBe(' ▁▂▃▄▅▆▇█·');
+  it('has eight heights, a blank for downtime and a dot for unknown', () => {
+    expect(sparkline(points([0, 1, 2, 3, 4, 5, 6, 7, 8, null]), 10, 8, [true])).toBe(' ▁▂▃▄▅▆▇█·');
   });
 
   it('shows an outage that is shorter than one column', () => {
     const v = Array.from({ length: 400 }, (_, i) => (i === 123 ? 0 : 10));
-    const line = sparkline(points(v), 40, 10);
+    const line = sparkline(
+      points(v),
+      40,
+      10,
+      v.map((value) => value === 0),
+    );
     expect(line).toHaveLength(40);
     expect([...line].indexOf(' ')).toBe(12);
     expect(line.replace(' ', '')).toBe('█'.repeat(39));
@@ -23,7 +28,7 @@ describe('sparkline', () => {
   it('has a common scale from the peak', () => {
     expect(peak(points([null, 3, 7, null]))).toBe(7);
     expect(peak(points([null]))).toBe(0);
-    expect(sparkline(points([0, 0]), 2, 0)).toBe('  ');
+    expect(sparkline(points([0, 0]), 2, 0)).toBe('▁▁');
   });
 });
 

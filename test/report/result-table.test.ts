@@ -5,10 +5,10 @@ import { busiestResource } from '../../src/measure/utilization/busiest.ts';
 import { warningFields } from '../../src/measure/warnings.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { renderJson } from '../../src/report/json.ts';
-import { runWarnings } from '../../src/report/terminal/events.ts';
 import { waitLines } from '../../src/report/terminal/outages.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
 import { figureTable, summaryTable } from '../../src/report/terminal/tables.ts';
+import { runWarnings } from '../../src/report/warnings.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 import { base, failover, run } from './fixtures.ts';
@@ -102,9 +102,9 @@ variants: {lost: {faults+: [{at: 1s, power_off: pg2}]}}`) as [RunResult, RunResu
 
   it('is reported once over several seeds', () => {
     const other = warningFields([{ ...lost.codedWarnings[0], unfinished: 999, text: 'reworded' }]);
-    expect(runWarnings([healthy, lost, { ...lost, seed: 2, ...other }], [])).toEqual([
-      `${lost.warnings[0]} (lost; figures from lost, seed 1)`,
-    ]);
+    expect(
+      runWarnings([healthy, lost, { ...lost, seed: 2, ...other }], []).map(({ text }) => text),
+    ).toEqual([`${lost.warnings[0]} (lost; figures from lost, seed 1)`]);
   });
 
   it('counts stalled transactions in the table and in slo', () => {

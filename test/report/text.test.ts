@@ -129,12 +129,12 @@ describe('the text report', () => {
     ]);
   });
 
-  it('counts the most common errors under their Postgres names', () => {
+  it('counts the most common errors by name and SQLSTATE', () => {
     const metrics = { errors: 1772, 'errors.25006': 1770, 'errors.40001': 0, 'errors.57P01': 2 };
     const text = renderText({ ...failover, runs: [run({ metrics })] }, plainStyle(100));
-    expect(text.match(/client errors.*\n.*\n.*/)![0].split(/\s{2,}/)).toEqual([
+    expect(text.match(/client errors .*\n.*\n.*/)![0].split(/\s{2,}/)).toEqual([
       ...['client errors', '1,772'],
-      ...['read_only_sql_transaction', '1,770', 'admin_shutdown', '2'],
+      ...['read-only transaction (25006)', '1,770', 'admin shutdown (57P01)', '2'],
     ]);
   });
 

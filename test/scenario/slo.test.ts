@@ -42,7 +42,9 @@ describe('slo', () => {
     const report = reportOf('slo: [latency.p99 < 20ms]');
     expect(report.runs.map(({ verdict }) => verdict)).toEqual(['held', 'failed', 'held', 'failed']);
     expect(statusOf(report.runs)).toBe(1);
-    expect(renderText(report, plainStyle())).toMatch(/✗ slow .*\n +slo latency.p99 < 20ms: obs/);
+    expect(renderText(report, plainStyle())).toMatch(
+      /✗ slow [^✓]*failed\n +slo latency.p99 < 20ms: obs/,
+    );
     expect(renderHtml(report)).toContain('latency.p99 &lt; 20ms');
     const [, slow] = JSON.parse(renderJson(report)).runs;
     expect(slow).toMatchObject({ checked: true, slo: [{ holds: false }], expect: [] });

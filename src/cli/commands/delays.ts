@@ -1,7 +1,8 @@
 import type { Cause, Causes, Settings } from '../../components/outage-causes.ts';
+import { lengthOf } from '../../measure/outages/downtime.ts';
 import { type Match, read } from '../../measure/reading.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
-import { begunPhases, lateLines, lengthOf, outageLines } from '../../report/terminal/outages.ts';
+import { begunPhases, lateLines, outageLines } from '../../report/terminal/outages.ts';
 import type { Style } from '../../report/terminal/style.ts';
 
 /** A period of write downtime that `pgherd explain` reports. */

@@ -1,17 +1,22 @@
 import { availableParallelism } from 'node:os';
 import type { Settings } from '../../components/outage-causes.ts';
+import { lengthOf } from '../../measure/outages/downtime.ts';
 import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { codedWarnings } from '../../measure/warnings.ts';
+import { explanation } from '../../report/answer/cause.ts';
 import { matchLines } from '../../report/match.ts';
 import { poolLines } from '../../report/pool-notes.ts';
+import { mainResultTable } from '../../report/result-table.ts';
 import { type Alternative, alternativeLines } from '../../report/terminal/alternatives.ts';
 import { backlogLines, deadlockLines } from '../../report/terminal/backlog.ts';
-import { eventLines, lossLines, warningLines } from '../../report/terminal/events.ts';
-import { lengthOf, waitLines } from '../../report/terminal/outages.ts';
+import { blocksText } from '../../report/terminal/blocks.ts';
+import { claimLines, eventLines, lossLines, warningLines } from '../../report/terminal/events.ts';
+import { mainTable } from '../../report/terminal/main-table.ts';
+import { waitLines } from '../../report/terminal/outages.ts';
 import { overloadLines } from '../../report/terminal/overload.ts';
 import { statementLines } from '../../report/terminal/statements.ts';
-import { type Style, wrap } from '../../report/terminal/style.ts';
+import { answerLines, type Style, wrap } from '../../report/terminal/style.ts';
 import { formatValue } from '../../report/units.ts';
 import { overriddenPaths } from '../../scenario/document/overrides.ts';
 import { formatProblem } from '../../scenario/problem.ts';
@@ -36,7 +41,7 @@ export interface ExplainOptions {
 }
 
 /**
- * `pgherd explain FILE`: prints one run's events and breaks each outage into phases with their
+ * `pgherd explain FILE`: states one run's result and breaks each outage into phases with their
  * causes. Reruns the scenario with other settings to show their effect on the outage, or on an
  * overload that outlasts its cause, and lists the costliest waits and statements.
  */
@@ -75,12 +80,15 @@ export async function explainCommand(
   const remedied = await attempt(overload?.remedies.map(({ set }) => ({ set, origin: set })) ?? []);
   if (io.interrupted.aborted) return EXIT.interrupted;
   const style = styleFor(io.stdout, io.env);
-  const { standbyNames = '' } = loaded.scenario.runs[place]!;
-  const warned = runs.map((each) => withImportWarning(found.source.text, each));
+  const { standbyNames = '', run: planned } = loaded.scenario.runs[place]!;
+  const warned = runs.map((each) => ({
+    ...withImportWarning(found.source.text, each),
+    variant: planned?.name ?? each.variant,
+  }));
   const reruns = remedied.map((each) => each.runs);
   const overloaded = overload ? overloadLines(overload, runs, reruns, style) : [];
-  const lines = explained(warned, delays, alternatives, overloaded, standbyNames, style);
-  io.stdout.write(`${[...lessonLines(loaded.scenario, style), ...lines].join('\n')}\n`);
+  const sections = explained(warned, delays, alternatives, overloaded, standbyNames, style);
+  io.stdout.write(blocksText([...sections, ...lessonSections(loaded.scenario, style)]));
   return EXIT.held;
 }
 
@@ -98,11 +106,11 @@ const distinct = (settings: readonly Settings[]) => [
 ];
 
 /** Renders the scenario's lesson. */
-function lessonLines({ lesson = '' }: LoadedScenario, style: Style): string[] {
+function lessonSections({ lesson = '' }: LoadedScenario, style: Style): string[][] {
   const paragraphs = lesson.split(/\n\s*\n/).filter((text) => text.trim() !== '');
-  return paragraphs.flatMap((text) => [
+  return paragraphs.map((text, i) => [
+    ...(i === 0 ? [style.strong('  lesson')] : []),
     ...wrap(text.trim(), style.width - 2).map((line) => `  ${line}`),
-    '',
   ]);
 }
 
@@ -233,9 +241,13 @@ function explained(
   overloaded: string[],
   standbyNames: string,
   style: Style,
-): string[] {
+): string[][] {
   const run = runs[0]!;
-  const sections = [matchLines([run], style), eventLines(run, style)];
+  const answer = answerLines(explanation(run, overloaded.length > 0), style);
+  const sections = [
+    [...answer, ...matchLines([run], style)],
+    mainTable(mainResultTable([run]), style),
+  ];
   for (const delay of delays) {
     const outcomeOf = (all: readonly RunResult[]) => ({
       totals: all.map((each) => delay.lengthIn(each)),
@@ -259,11 +271,10 @@ function explained(
     waitLines(run, style, standbyNames),
     statementLines(run, style),
     warningLines([run], style),
+    eventLines(run, style),
+    claimLines(run, style),
   );
-  return sections
-    .filter((lines) => lines.length > 0)
-    .flatMap((lines) => [...lines, ''])
-    .slice(0, -1);
+  return sections;
 }
 
 /** Reports the longest gap between writes if no outage accounts for it. */

@@ -221,12 +221,16 @@ function choose(scenario: LoadedScenario, options: RunOptions): Choice {
   return { ok: true, runs };
 }
 
+function shownNames({ runs }: LoadedScenario): string[] {
+  return runs.map(({ run, variant }) => run?.name ?? variant);
+}
+
 /** Returns the index of the named run, or an error message. */
 export function chooseRun(
   scenario: LoadedScenario,
   wanted: string,
 ): { ok: true; run: number } | { ok: false; message: string } {
-  const names = scenario.runs.map(({ run, variant }) => run?.name ?? variant);
+  const names = shownNames(scenario);
   const run = scenario.runs.findIndex(
     ({ variant, aliases }) => variant === wanted || aliases?.includes(wanted),
   );
@@ -250,7 +254,8 @@ function tasksOf(scenario: LoadedScenario, chosen: readonly number[], options: R
 
 async function execute(plan: Plan, options: RunOptions, io: Io): Promise<TaskOutcome[]> {
   const { source, scenario, tasks } = plan;
-  const names = tasks.map(({ run, seed }) => `${scenario.runs[run]!.variant}, seed ${seed}`);
+  const shown = shownNames(scenario);
+  const names = tasks.map(({ run, seed }) => `${shown[run]}, seed ${seed}`);
   const quiet = options.quiet === true;
   const lengths = tasks.map(({ run }) => scenario.runs[run]!.durationSeconds);
   const progress = new Progress(io.stderr, names, lengths, quiet, options.precision !== undefined);

@@ -32,9 +32,21 @@ function isOrdinaryGap(metrics: Metrics, name: string): boolean {
   return ofGroups.length > 0 && ofGroups.every((each) => isSlowTransaction(metrics, each));
 }
 
-function isSlowTransaction(metrics: Metrics, { subject, value }: Match): boolean {
+function isSlowTransaction(metrics: Metrics, { name, subject, value }: Match): boolean {
   const usual = `clients.${subject}.latency.service.p50`;
-  return value < SHORTEST_STALL || read(metrics).exceeds(usual, value / TIMES_USUAL);
+  const fastest = `clients.${subject}.latency.${name.split('.').at(-1)}.min`;
+  return (
+    value < SHORTEST_STALL ||
+    [usual, fastest].some((each) => read(metrics).exceeds(each, value / TIMES_USUAL))
+  );
+}
+
+/** A single transaction, whether it is slow, still open or has failed, is not an outage. */
+function isGroupDown(metrics: Metrics, gap: Match): boolean {
+  const isRepeated = ['latency.count', 'errors', 'unfinished'].some((name) =>
+    read(metrics).exceeds(`clients.${gap.subject}.${name}`, 1),
+  );
+  return isRepeated && !isSlowTransaction(metrics, gap);
 }
 
 /**
@@ -46,14 +58,9 @@ export function worstGroup(
   operation: 'read' | 'write',
 ): Match | null {
   const ofAll = read(metrics).value(`outage.${operation}`);
-  // A single transaction, whether it is still open or has failed, is not an outage.
-  const isRepeated = ({ subject }: Match) =>
-    ['latency.count', 'errors', 'unfinished'].some((name) =>
-      read(metrics).exceeds(`clients.${subject}.${name}`, 1),
-    );
   const worst = read(metrics)
     .ranked(`clients.<clients>.outage.${operation}`)
-    .find((each) => !isSlowTransaction(metrics, each) && isRepeated(each));
+    .find((each) => isGroupDown(metrics, each));
   return worst && ofAll !== null && worst.value > ofAll * CLEARLY_LONGER ? worst : null;
 }
 
@@ -91,7 +98,15 @@ export function downtimeOf(run: Measured, operation: 'read' | 'write'): Interval
     const middle = (each.from + each.until) / 2;
     return from < middle && middle < until && seconds >= middle - each.from;
   });
-  return group || isOutage || !isOrdinaryGap(run.metrics, name) ? { from, until } : null;
+  if (group || isOutage) return { from, until };
+  if (isOrdinaryGap(run.metrics, name)) return null;
+  const ofGroups = all.all(`clients.<clients>.${name}`);
+  const isOneOff =
+    run.outages.length === 0 &&
+    seconds >= SHORTEST_STALL &&
+    ofGroups.length > 0 &&
+    !ofGroups.some((each) => isGroupDown(run.metrics, each));
+  return isOneOff ? null : { from, until };
 }
 
 /** Returns the known intervals without reads, without writes or without a primary. */

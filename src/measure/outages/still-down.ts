@@ -1,6 +1,7 @@
 /** Describes outages that lasted to the end of a run. */
 
 import { formatFixedSeconds } from '../../kernel/format.ts';
+import { conditionText } from '../../postgres/protocol/sqlstates.ts';
 import { type Metrics, type Reading, read } from '../reading.ts';
 import type { Outage } from '../result.ts';
 import { busyShares } from '../utilization/busy-time.ts';
@@ -74,7 +75,7 @@ function symptom(metrics: Metrics, clients: Reading): string {
   const [wait] = busyShares(metrics);
   const pool = poolLoads(metrics).find(({ name }) => read(metrics, name).exceeds('waiting.end'));
   const facts = [
-    ...(commonest ? [`the commonest error was SQLSTATE ${commonest.subject}`] : []),
+    ...(commonest ? [`the commonest error was ${conditionText(commonest.subject)}`] : []),
     ...(pool ? [`clients were waiting for a server connection in ${pool.name}`] : []),
     // CPU is no explanation: clients that hang on a dead connection cause no wait on any server.
     ...(wait && wait.event !== 'CPU' && !pool && clients.exceeds('unfinished')

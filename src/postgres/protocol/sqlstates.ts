@@ -54,3 +54,20 @@ XX000 internal_error`
 export function conditionName(sqlstate: string): string {
   return NAMES.get(sqlstate) ?? sqlstate;
 }
+
+/** Plain words for the condition names that are long, obscure or come only from a proxy. */
+const CONDITIONS: Readonly<Record<string, string>> = {
+  '08001': 'could not connect',
+  '08007': 'commit outcome unknown',
+  '08P01': 'protocol violation',
+  '25006': 'read-only transaction',
+  '25P03': 'idle transaction timeout',
+  '28000': 'not authorized',
+  '55000': 'object in the wrong state',
+};
+
+/** Describes a SQLSTATE for people: `deadlock detected (40P01)`. */
+export function conditionText(sqlstate: string): string {
+  const words = CONDITIONS[sqlstate] ?? conditionName(sqlstate).replaceAll('_', ' ');
+  return words === sqlstate ? `SQLSTATE ${sqlstate}` : `${words} (${sqlstate})`;
+}

@@ -82,14 +82,15 @@ function loss(columns: readonly Column[], names: readonly string[]): Markup[] {
   const lost = counts.flatMap((count) => count || []);
   if (lost.length === 0) {
     const outages = columns.flatMap(({ runs }) => runs).flatMap((run) => run.outages);
+    const subject = columns.length === 1 ? 'this run loses' : 'these runs lose';
     // Without a new primary, it is still open which commits survive.
     const isSettled = outages.length > 0 && outages.every(({ to }) => to !== null);
-    return isSettled && !counts.includes(null) ? [html`no acknowledged commit is lost`] : [];
+    return isSettled && !counts.includes(null) ? [html`${subject} no acknowledged commit`] : [];
   }
   const ends = [Math.min(...lost), Math.max(...lost)].map((each) => formatValue(each, 'count'));
   const count = [...new Set(ends)].join(' to ');
   const commits = `${count} acknowledged ${count === '1' ? 'commit' : 'commits'}`;
-  if (columns.length === 1) return [html`the run loses ${commits}`];
+  if (columns.length === 1) return [html`this run loses ${commits}`];
   const lose = (some: readonly string[]) =>
     html`${named(some)} ${some.length === 1 ? 'loses' : 'lose'}`;
   const safe = names.filter((_, i) => counts[i] === 0);
@@ -151,15 +152,12 @@ function speedSpreads(
       .slice(0, 1);
   const asked = figures
     .filter(({ asked, metric }) => asked && !KEY_FIGURES.some((each) => each.metric === metric))
-    .filter(({ metric }) => !/\b(errors|outage)\b/.test(metric))
-    .map((figure) => {
-      const [{ metric }, label] = [figure, labelAlone(figure)];
-      return {
-        metric,
-        noun: label === metric ? html`<code>${metric}</code>` : label.replace(/, (.*)/, ' ($1)'),
-        ratio: 1.5,
-      };
-    });
+    .filter(({ metric }) => !/\b(errors|outage)\b|latency.*\.(count|min)$/.test(metric))
+    .map((each) => ({
+      metric: each.metric,
+      noun: labelAlone(each).replace(/, (.*)/, ' ($1)'),
+      ratio: 1.5,
+    }));
   const hasOutage = columns.some(({ runs }) =>
     runs.some(({ periods, outages }) => periods ?? outages.length > 0),
   );
@@ -170,7 +168,8 @@ function speedSpreads(
     ...widest(hasOutage ? [] : [LAG]).filter(({ high }) => high.value(LAG.metric)! >= LONG_LAG),
     ...widest(isExplained ? [] : asked.filter((each) => !isLatency(each))),
   ].sort((a, b) => weight(b) - weight(a));
-  const differences = [...speed.slice(0, most), ...widest([COST])];
+  const cost = widest([COST]);
+  const differences = [...speed.slice(0, cost.length > 0 ? 1 : most), ...cost];
   if (differences.length > 0) return differences;
   return [...spreads([THROUGHPUT]), ...spreads(LATENCIES).slice(0, 1), ...spreads([COST])];
 }
@@ -212,10 +211,12 @@ function clausesOf(
     const [least, most] = [valueText(low, metric), valueText(high, metric)];
     const having = (end: Column) =>
       named(
-        names.filter((_, i) => columns[i]!.value(metric) === end.value(metric)),
+        names.filter((_, i) => valueText(columns[i]!, metric) === valueText(end, metric)),
         2,
       );
     const other = isCount && low.value(metric) === 0 ? 'none' : least;
+    if (showsHarm(metric, high.runs) && !showsHarm(metric, low.runs))
+      return harmedOnly(spread, columns, names, stated);
     if (differs) return html`${stated(most)} in ${having(high)} but ${other} in ${having(low)}`;
     const range = least === most ? most : `${least} to ${most}`;
     const isAlone = low === high && columns.length > 1 && !isEverywhere(spread);
@@ -228,6 +229,21 @@ function clausesOf(
     ? joined(clauses, '; ')
     : joined(clauses, ', ', ' and ');
   return html`${opening}${list}${ending}`;
+}
+
+/** States harm that only some variants have: `split brain lasts 3 s to 9 s in a and b only`. */
+function harmedOnly(
+  { metric, high }: Spread,
+  columns: readonly Column[],
+  names: readonly string[],
+  stated: (value: string) => Markup,
+): Markup {
+  const harmed = columns.filter(({ runs }) => showsHarm(metric, runs));
+  const low = harmed.reduce((a, b) => (b.value(metric)! < a.value(metric)! ? b : a));
+  const range = [...new Set([valueText(low, metric), valueText(high, metric)])].join(' to ');
+  const own = names.filter((_, i) => harmed.includes(columns[i]!));
+  if (own.length > 3) return html`${stated(range)} in ${own.length} of the ${names.length} runs`;
+  return html`${stated(range)} in ${named(own)} only`;
 }
 
 function valueText(column: Column, metric: string): string {

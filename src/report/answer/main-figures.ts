@@ -3,7 +3,7 @@ import { DERIVED, type Figure, inPeriod, labelAlone, periodOf } from '../figures
 import { showsHarm } from '../harm.ts';
 import type { ResultTable } from '../result-table.ts';
 
-const MOST_FIGURES = 13;
+const MOST_FIGURES = 14;
 /** Variants differ in a figure if its highest value is this multiple of its lowest. */
 const DIFFERENT = 1.15;
 /** Figures that matter from this value on, whether or not the variants differ in them. */
@@ -62,7 +62,8 @@ function reasonFor(figure: Figure, { figures, columns }: ResultTable): Reason | 
   if (metric === 'commits.lost' && hasOutage) return 'harm';
   if (figure.asked === 'failed') return 'failed';
   if (figure.asked === 'checked') return 'checked';
-  if (period === null && has(inPeriod('before', metric))) return null;
+  const normal = inPeriod('before', metric);
+  if (period === null && has(normal) && valuesOf(normal).length >= values.length) return null;
   const isTail = /^latency\.(read|write)\.p99$/.test(metric);
   const isMainTail = isTail && (metric === 'latency.write.p99' || !has('latency.write.p99'));
   if (period === 'during' || period === 'after') {

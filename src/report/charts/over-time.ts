@@ -4,7 +4,7 @@ import type { SeriesPoints } from '../../measure/series/series.ts';
 import { pointNames } from '../terminal/tables.ts';
 import type { Unit } from '../units.ts';
 import { marksOf, type NamedRun } from './marks.ts';
-import { sessionCharts } from './sessions.ts';
+import { mainEvents, sessionCharts } from './sessions.ts';
 import { type Chart, type Line, type Section, STYLES } from './spec.ts';
 
 type TimeChart = Omit<Chart, 'x'>;
@@ -43,7 +43,10 @@ function family(series: string, title: string, unit: Unit, highest = 'slowest st
 }
 
 /** Returns the time charts of the first `STYLES` runs, which are of different variants. */
-export function timeSection(all: readonly RunResult[]): Section {
+export function timeSection(
+  all: readonly RunResult[],
+  waitEvents: readonly string[] = mainEvents(all),
+): Section {
   const names = pointNames(all.map(({ variant }) => variant));
   const runs = all.slice(0, STYLES).map((run, i) => ({ run, name: names[i]! }));
   const end = Math.max(...runs.map(({ run }) => run.cost.simulatedSeconds));
@@ -52,7 +55,7 @@ export function timeSection(all: readonly RunResult[]): Section {
     ...latencies(runs),
     { title: 'Client errors', unit: 'per second' as const, lines: linesOf(runs, 'errors') },
     ...lags(runs).map((chart) => ({ ...chart, prefersLinear: true })),
-    ...sessionCharts(runs),
+    ...sessionCharts(runs, waitEvents),
     ...RESOURCES.map((each) => ({ ...familyChart(runs, each), isSmall: true })),
   ];
   return {

@@ -7,6 +7,7 @@ import { firstOfEach } from '../verdicts.ts';
 import { capacitySection } from './capacity.ts';
 import { timeSection } from './over-time.ts';
 import { pack } from './packing.ts';
+import { mainEvents } from './sessions.ts';
 import { sizingSection } from './sizing.ts';
 import { type Section, STYLES } from './spec.ts';
 import { sweepSection, sweptPathsOf } from './sweep.ts';
@@ -35,7 +36,9 @@ export function reportCharts({ runs, summary }: Report): Markup | null {
   ];
   const sections = [
     markupOf('Sweep', sweep, sweepNotes),
-    timed.length > 0 ? markupOf('Over time', timeSection(timed), timeNotes) : null,
+    timed.length > 0
+      ? markupOf('Over time', timeSection(timed, mainEvents(firstOfEach(runs))), timeNotes)
+      : null,
   ];
   return sections.some(Boolean) ? html`${sections}` : null;
 }

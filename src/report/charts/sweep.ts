@@ -9,7 +9,7 @@ import {
   parseRate,
   parseSize,
 } from '../../scenario/units.ts';
-import { DERIVED, type Figure, unitOfFigure } from '../figures.ts';
+import { DERIVED, type Figure, periodOf, unitOfFigure } from '../figures.ts';
 import { type Column, resultTables } from '../result-table.ts';
 import { standingOf } from '../verdicts.ts';
 import { limitsOf } from './limits.ts';
@@ -69,7 +69,8 @@ export function sweepSection(
     }));
   const objectives = runs.flatMap(({ slo = [] }) => slo.map(({ text }) => text));
   const varies = ({ metric }: Figure) =>
-    metric === 'throughput.tps' || new Set(columns.map((each) => each.value(metric))).size > 1;
+    metric === 'throughput.tps' ||
+    (isPlotted(metric) && new Set(columns.map((each) => each.value(metric))).size > 1);
   const charts = figures.filter(varies).map((figure) => ({
     title: titleOf(figure),
     x: axisOf(main),
@@ -81,6 +82,11 @@ export function sweepSection(
   const variants = others.length > 0 ? groups.map(([name], style) => ({ name, style })) : [];
   const omitted = all.length - groups.length;
   return { variants, marks: [], charts, omitted };
+}
+
+/** Of the periods around an outage, only normal running gets charts. */
+function isPlotted(metric: string): boolean {
+  return (periodOf(metric).period ?? 'before') === 'before';
 }
 
 function textOf({ set }: RunResult, path: string): string {
@@ -127,7 +133,8 @@ function groupsOf(columns: readonly Column[], others: readonly Parameter[]): [st
 }
 
 /** An indented label depends on the row above it, so its metric's name is added. */
-function titleOf({ label, metric }: Figure): string {
+function titleOf({ label: own, alone, metric }: Figure): string {
+  const label = alone ?? own;
   if (label === metric) return metric;
   if (POOL_FIGURES.includes(metric)) return `Pools: ${label.trim()}`;
   if (label.startsWith(' ')) return `${metric} (${label.trim()})`;

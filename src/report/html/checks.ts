@@ -4,6 +4,7 @@ import { formatCount, formatFixedSeconds } from '../../kernel/format.ts';
 import { checksOf } from '../../measure/checks.ts';
 import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
+import { verdictName } from '../claims.ts';
 import { withoutRepetitions } from '../terminal/events.ts';
 import { invariantLabel, outcomeOf, sides } from '../verdicts.ts';
 import { type Content, html, type Markup } from './markup.ts';
@@ -89,7 +90,7 @@ function claims(run: RunResult): Markup | null {
   if (run.claims.length === 0) return null;
   const lines = run.claims.map(({ says, source, verdict, byConstruction }) => {
     const mark = byConstruction ? ` (no test: ${byConstruction})` : '';
-    const outcome = html`<strong>${verdict}</strong>${mark}`;
+    const outcome = html`<strong>${verdictName(verdict)}</strong>${mark}`;
     return html`<li>${says} <span class="why">(${source})</span>: ${outcome}</li>`;
   });
   return html`<h3>Claims tested</h3><ul>${lines}</ul>`;

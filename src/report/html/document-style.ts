@@ -45,6 +45,9 @@ p.why, ol.why { font-size: .9rem; }
   text-indent: .3rem; border-right: 1px solid var(--paper); min-width: 0; }
 table.why { font-size: .9rem; } table.why td:not(:last-child) { white-space: nowrap; }
 .waits { width: 100%; table-layout: fixed; } .waits td { padding-right: 0; }
+.waits .phases { color: var(--paper); font-weight: 600; }
+.variants { margin-bottom: 1.2rem; } .variants td { overflow-wrap: anywhere; }
+.figures .harm { color: var(--bad); font-weight: 600; }
 .waits th { width: 22%; vertical-align: middle; }
 .checks td, .events td + td { overflow-wrap: anywhere; }
 .events { font-size: .9rem; } .events b { font-weight: normal; color: var(--bad); }

@@ -5,7 +5,8 @@ import { html, type Markup } from './markup.ts';
 import { table } from './tables-and-tabs.ts';
 
 const CHARTS =
-  'In the charts, throughput and WAL come from the twin; other lines come from the windows.';
+  'In the charts, throughput and WAL come from the scaled-down copy; other lines come from ' +
+  'the full-scale runs.';
 
 export function estimation(runs: readonly RunResult[]): Markup | null {
   const note = estimationNote(runs);

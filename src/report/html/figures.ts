@@ -1,7 +1,9 @@
 /** The table of key figures. Where variants differ, a bar shows each value's relative size. */
 import { isChecked } from '../../measure/checks.ts';
 import { listed } from '../../scenario/problem.ts';
-import { DERIVED, type Figure, narrowFigures, unitOfFigure } from '../figures.ts';
+import { mainFigures } from '../answer/main-figures.ts';
+import { DERIVED, type Figure, labelAlone, narrowFigures, unitOfFigure } from '../figures.ts';
+import { showsHarm } from '../harm.ts';
 import type { ResultTable } from '../result-table.ts';
 import { sweptPaths } from '../terminal/tables.ts';
 import { html, Markup } from './markup.ts';
@@ -24,15 +26,27 @@ interface Cell {
   readonly markup: Markup;
 }
 
-export function figures(shown: readonly Shown[], tables: readonly ResultTable[]): Markup {
+/** Renders the main figures, and all others in a part that is closed at first. */
+export function figures(
+  shown: readonly Shown[],
+  main: ResultTable,
+  tables: readonly ResultTable[],
+): Markup {
   const isTall = shown.length > MOST_COLUMNS;
   const reduced = tables
     .map((each) => (isTall ? { ...each, figures: narrowFigures(each.figures) } : each))
     .filter((each) => each.figures.length > 0);
-  const perVariant = reduced.reduce((sum, each) => sum + each.figures.length + 1, 1);
+  const chosen = mainFigures(main).map((each) =>
+    isTall ? { ...each, label: labelAlone(each) } : each,
+  );
+  const perVariant = reduced.reduce(
+    (sum, each) => sum + each.figures.length + 1,
+    chosen.length + 1,
+  );
   const kept = detailed(shown, Math.floor(MOST_CELLS / perVariant));
-  return html`<h2>Results</h2>
-${reduced.map((each) => titled(each, kept, isTall))}
+  return html`${titled({ ...main, figures: chosen }, kept, isTall)}
+<details><summary>All figures</summary>${reduced.map((each) => titled(each, kept, isTall))}
+</details>
 ${leftOut(shown.length - kept.length, 'variant', '--json has them all')}${uncheckedNote(shown)}`;
 }
 
@@ -90,10 +104,10 @@ function cellsOf({ metric }: Figure, { title, columns }: ResultTable): Cell[] {
     const parts = column.cell(metric).split(seam);
     const bar = hasBars ? html` style="--share:${((100 * values[i]!) / full).toFixed(1)}%"` : null;
     const wrapping = parts.map((part, i) => html`${i > 0 ? ' ' : ''}<span>${part}</span>`);
-    const markup =
-      parts.length > 1
-        ? html`<td class="wraps"${bar}>${wrapping}</td>`
-        : html`<td${bar}>${parts}</td>`;
+    const isHarm = title === null && values[i]! > 0 && showsHarm(metric, column.runs);
+    const classes = [...(parts.length > 1 ? ['wraps'] : []), ...(isHarm ? ['harm'] : [])].join(' ');
+    const content = parts.length > 1 ? wrapping : parts;
+    const markup = html`<td${classes && html` class="${classes}"`}${bar}>${content}</td>`;
     return { width: Math.max(...parts.map(({ length }) => length)), markup };
   });
 }

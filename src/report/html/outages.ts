@@ -2,9 +2,10 @@
 
 import type { Causes } from '../../components/outage-causes.ts';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
+import { lengthOf } from '../../measure/outages/downtime.ts';
 import type { OutagePhase, RunResult } from '../../measure/result.ts';
 import type { Report } from '../report.ts';
-import { begunPhases, lengthOf, titleOf } from '../terminal/outages.ts';
+import { begunPhases, titleOf } from '../terminal/outages.ts';
 import { html, type Markup } from './markup.ts';
 import { dot, type Shown } from './shown.ts';
 import { leftOut } from './tables-and-tabs.ts';

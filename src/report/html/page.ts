@@ -27,6 +27,7 @@ import type { Assets } from './shell.ts';
 import { shownOf } from './shown.ts';
 import { statements } from './statements.ts';
 import { topologies } from './topologies.ts';
+import { variantList } from './variants.ts';
 import { waits } from './waits.ts';
 
 export function renderHtml(given: Report, assets?: Assets): string {
@@ -38,6 +39,8 @@ export function renderHtml(given: Report, assets?: Assets): string {
   const title = scenario.title ?? scenario.name;
   const warnings = warningsOf(report);
   const main = mainResultTable(runs, summary);
+  const results = [variantList(shown, report), figures(shown, main, tables)];
+  const topology = topologies(shown, report);
   const document: Document = {
     title,
     facts: factsOf(report),
@@ -45,8 +48,8 @@ export function renderHtml(given: Report, assets?: Assets): string {
     caveat: [...matchNotes(runs), ...originNotes(report)].join(' '),
     standing: markOf(runs),
     sections: [
-      ['Topology', topologies(shown, report)],
-      ['Results', html`${figures(shown, tables)}${estimation(first)}${notes(report)}`],
+      ['Results', html`<h2>Results</h2>${results}${estimation(first)}${notes(report)}`],
+      ['Topology', topology && html`<h2>Topology</h2>${topology}`],
       ['Charts', reportCharts(report)],
       ['Waits', waits(shown)],
       ['Statements', statements(shown)],

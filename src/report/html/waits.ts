@@ -5,21 +5,17 @@
 
 import type { RunResult } from '../../measure/result.ts';
 import { busyShares } from '../../measure/utilization/busy-time.ts';
+import { MOST_EVENTS, mainEvents } from '../charts/sessions.ts';
 import { formatValue } from '../units.ts';
 import { html, type Markup } from './markup.ts';
 import { detailed, dot, type Shown } from './shown.ts';
 import { variantsLeftOut } from './tables-and-tabs.ts';
 
-/** Light colours, on which dark labels are legible in both colour schemes. */
-const COLOURS = [
-  ...['#97bbf5', '#efb118', '#ff8f7d', '#6cc5b0', '#c79cf7'],
-  ...['#ff9fc4', '#a8d672', '#d1a583', '#b4b8c0'],
-];
 /** Events below this share in every variant are grouped as "others". */
 const LEAST = 0.02;
 /** The minimum share of a bar at which an event is labelled. */
 const LEGIBLE = 0.15;
-const OTHERS = { name: 'others', colour: COLOURS.at(-1)! };
+const OTHERS = { name: 'others', colour: `var(--series-${MOST_EVENTS})` };
 
 type Shares = ReadonlyMap<string, number>;
 
@@ -28,15 +24,9 @@ export function waits(all: readonly Shown[]): Markup | null {
   const bars = shown
     .map(({ run, name }) => ({ name, shares: sharesOf(run) }))
     .filter(({ shares }) => shares.size > 0);
-  const events = [...new Set(bars.flatMap(({ shares }) => [...shares.keys()]))]
-    .map((event) => ({
-      event,
-      most: Math.max(...bars.map(({ shares }) => shares.get(event) ?? 0)),
-    }))
-    .filter(({ most }) => most >= LEAST)
-    .sort((a, b) => b.most - a.most)
-    .slice(0, COLOURS.length - 1)
-    .map(({ event }, i) => ({ name: event, colour: COLOURS[i]! }));
+  const events = mainEvents(all.map(({ run }) => run))
+    .map((name, i) => ({ name, colour: `var(--series-${i})` }))
+    .filter(({ name }) => bars.some(({ shares }) => (shares.get(name) ?? 0) >= LEAST));
   if (events.length === 0) return null;
   const names = [...events, OTHERS].map(
     ({ name, colour }) => html`<span>${dot(colour)}${name}</span>`,

@@ -12,10 +12,11 @@ import { mainResultTable } from '../result-table.ts';
 import { firstOfEach } from '../verdicts.ts';
 import { runWarnings, selectWarnings, warningCount } from '../warnings.ts';
 import { backlogNotes, deadlockNotes } from './backlog.ts';
+import { blocksText } from './blocks.ts';
 import { throughputPlot } from './events.ts';
 import { mainTable } from './main-table.ts';
 import { paragraph, type Style, wrap } from './style.ts';
-import { joinSections, openingSections } from './text.ts';
+import { openingSections } from './text.ts';
 
 /** With more variants than this, only `--verbose` plots them. */
 const MOST_PLOTTED = 4;
@@ -28,7 +29,7 @@ export function renderBrief(given: Report, style: Style): string {
   if (runs.length === 0) return 'no runs\n';
   const first = firstOfEach(runs);
   const table = mainResultTable(runs, report.summary);
-  return joinSections([
+  return blocksText([
     ...openingSections(report, table, style, false),
     mainTable(table, style),
     first.length <= MOST_PLOTTED ? throughputPlot(first, style) : [],

@@ -2,6 +2,7 @@ import { formatCount, formatFixedSeconds, formatSeconds } from '../../kernel/for
 import { downtimesOf } from '../../measure/outages/downtime.ts';
 import { read } from '../../measure/reading.ts';
 import type { RunEvent, RunResult } from '../../measure/result.ts';
+import { verdictName } from '../claims.ts';
 import { longestOf } from '../lengths.ts';
 import { formatValue } from '../units.ts';
 import { runWarnings } from '../warnings.ts';
@@ -160,7 +161,8 @@ export function lossLines(run: RunResult, style: Style): string[] {
 export function claimLines(run: RunResult, style: Style): string[] {
   return run.claims.flatMap((claim) => {
     const mark = claim.byConstruction ? `; no test: ${claim.byConstruction}` : '';
-    const text = `${claim.id} ${claim.verdict}: ${claim.says} (${claim.source})${mark}`;
+    const verdict = verdictName(claim.verdict);
+    const text = `${claim.id} ${verdict}: ${claim.says} (${claim.source})${mark}`;
     const paint =
       claim.verdict === 'holds'
         ? style.good

@@ -7,8 +7,6 @@ import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.
 import { formatValue } from '../units.ts';
 import { type Style, wrap } from './style.ts';
 
-export { lengthOf };
-
 const BAR = 24;
 const MOST_WAITS = 8;
 /** Wait events with a smaller share of the busy time are not listed. */
@@ -50,7 +48,8 @@ export function outageLines(
   }
   if (outage.storeElected) {
     const why =
-      'The DCS also had to elect a new leader, which renews every lease, so the leader key ' +
+      'The distributed configuration store (DCS) also had to elect a new leader, ' +
+      'which renews every lease, so the leader key ' +
       'lasted up to one more ttl. Run the DCS members on separate hosts from Postgres.';
     lines.push(...wrap(why, style.width - 4).map((line) => `    ${line}`));
   }
@@ -121,11 +120,15 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/^IO\.(DataFileRead|Aio)/, 'reading data from disk'],
 ];
 
+/** Describes what backends do in a wait event: `waiting for row locks`. */
+export function meaningOf(event: string): string {
+  return MEANINGS.find(([each]) => each.test(event))?.[1] ?? `waiting in ${event}`;
+}
+
 function mainCost({ event }: BusyShare, standbyNames: string): string {
-  const [, meaning = `waiting in ${event}`] = MEANINGS.find(([each]) => each.test(event)) ?? [];
   const isNamed = event === 'IPC.SyncRep' && standbyNames !== '';
   const which = isNamed ? ` (synchronous_standby_names = '${standbyNames}')` : '';
-  return `The main cost is ${meaning}${which}.`;
+  return `The main cost is ${meaningOf(event)}${which}.`;
 }
 
 /** Notes when backends waited longer for their clients inside transactions than they were busy. */

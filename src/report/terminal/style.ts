@@ -37,10 +37,10 @@ export function shorten(text: string, width: number): string {
 }
 
 /** Breaks a paragraph at spaces; lines after the first are indented. */
-export function wrap(text: string, width: number, indent = 0): string[] {
+export function wrap(text: string, width: number, indent = 0, spaces = /\s+/): string[] {
   const lines: string[] = [];
   let line = '';
-  for (const word of text.split(/\s+/)) {
+  for (const word of text.split(spaces)) {
     const room = lines.length === 0 ? width : width - indent;
     if (line !== '' && line.length + 1 + word.length > room) {
       lines.push(line);
@@ -49,6 +49,11 @@ export function wrap(text: string, width: number, indent = 0): string[] {
   }
   lines.push(line);
   return lines.map((each, index) => (index === 0 ? each : ' '.repeat(indent) + each));
+}
+
+/** Wraps a report's answer in bold, and keeps each number on the line of its unit. */
+export function answerLines(text: string, style: Style): string[] {
+  return wrap(text, style.width, 0, /\s+(?!(?:[nµm]?s|min|h|[kMGT]?B)\b|%)/).map(style.strong);
 }
 
 /** Wraps a note with a hanging indent, and paints each line. */

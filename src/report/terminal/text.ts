@@ -14,6 +14,7 @@ import { internalErrorNotes, type Report } from '../report.ts';
 import { mainResultTable, type ResultTable } from '../result-table.ts';
 import { firstOfEach } from '../verdicts.ts';
 import { backlogLines, deadlockLines } from './backlog.ts';
+import { blocksText } from './blocks.ts';
 import {
   claimLines,
   eventLines,
@@ -22,7 +23,7 @@ import {
   throughputPlot,
   warningLines,
 } from './events.ts';
-import { type Style, wrap } from './style.ts';
+import { answerLines, type Style, wrap } from './style.ts';
 import { figureTable, summaryTable } from './tables.ts';
 import { variantLines } from './variants.ts';
 
@@ -34,7 +35,7 @@ export function renderText(given: Report, style: Style): string {
   const { runs } = report;
   if (runs.length === 0) return 'no runs\n';
   const first = firstOfEach(runs);
-  return joinSections([
+  return blocksText([
     ...openingSections(report, mainResultTable(runs, report.summary), style, true),
     report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),
     ...estimationSections(first, style),
@@ -61,19 +62,13 @@ export function openingSections(
   return [
     header(report, style),
     [
-      ...wrapped(shortAnswer(report, table)).map(style.strong),
+      ...answerLines(shortAnswer(report, table), style),
       ...matchLines(report.runs, style),
       ...originNotes(report).flatMap(wrapped).map(style.faint),
     ],
     variantLines(report, style, isVerbose),
     internalErrorNotes(report).flatMap(wrapped).map(style.doubtful),
   ];
-}
-
-/** Joins the sections that have lines, with a blank line between them. */
-export function joinSections(sections: readonly (readonly string[])[]): string {
-  const shown = sections.filter((lines) => lines.length > 0);
-  return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
 function header(report: Report, style: Style): string[] {

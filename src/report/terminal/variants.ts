@@ -18,7 +18,9 @@ import {
 import { type Style, wrap } from './style.ts';
 import { shortNames } from './tables.ts';
 
-/** With more variants than this that have no description, such as sweep points, they are counted. */
+/** With more variants than this, a tick gets no second line that says `passed`. */
+const MOST_SPELLED_OUT = 3;
+/** More variants than this without a description, such as sweep points, are only counted. */
 const MOST_UNDESCRIBED = 4;
 /** A short report still lists this many of them that did not pass. */
 const MOST_FAILURES = 3;
@@ -45,9 +47,13 @@ export function variantLines(report: Report, style: Style, isVerbose: boolean): 
     const [mark, outcome, title] = [markOf(runs), outcomes[i]!, titles[i]!];
     const paint = painter(mark, style);
     const gap = ' '.repeat(outcomeWidth + 2 - outcome.length);
+    const isObvious = !isVerbose && mark === 'held' && title !== '' && runs.length === 1;
     const [first, ...rest] = isOneLine
       ? [`${paint(outcome)}${gap}${title}`.trimEnd()]
-      : [...(title ? wrap(title, room) : []), ...wrap(outcome, room).map(paint)];
+      : [
+          ...(title ? wrap(title, room) : []),
+          ...(isObvious && shown.length > MOST_SPELLED_OUT ? [] : wrap(outcome, room).map(paint)),
+        ];
     return [
       `${paint(SIGNS[mark])} ${style.strong(names[i]!.padEnd(nameWidth))}  ${first}`,
       ...rest.map((line) => ' '.repeat(nameWidth + 4) + line),
@@ -61,7 +67,8 @@ function widthOf(texts: readonly string[]): number {
   return Math.max(0, ...texts.map(({ length }) => length));
 }
 
-function outcomeText(runs: readonly RunResult[]): string {
+/** Describes a variant's harm and verdict: `DOWNTIME; passed (2 checks)`. */
+export function outcomeText(runs: readonly RunResult[]): string {
   const outcome =
     runs.length > 1 && runs.some(isChecked)
       ? `passed with ${runs.filter(isFine).length} of ${runs.length} seeds`

@@ -1,0 +1,160 @@
+import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../src/measure/result.ts';
+import { type Warning, warningFields } from '../../src/measure/warnings.ts';
+import { timeSection } from '../../src/report/charts/over-time.ts';
+import { renderHtml } from '../../src/report/html/page.ts';
+import { renderJson } from '../../src/report/json.ts';
+import type { Report } from '../../src/report/report.ts';
+import { renderBrief } from '../../src/report/terminal/brief.ts';
+import { colourStyle, plainStyle } from '../../src/report/terminal/style.ts';
+import { renderText } from '../../src/report/terminal/text.ts';
+import { type SimulateOptions, simulate } from '../../src/run/simulate.ts';
+import { load } from '../scenario/support.ts';
+import { compared, failover, run } from './fixtures.ts';
+
+const reportOf = (...runs: RunResult[]): Report => ({ ...failover, runs });
+const brief = (...runs: RunResult[]) => renderBrief(reportOf(...runs), plainStyle(80));
+const verbose = (...runs: RunResult[]) => renderText(reportOf(...runs), plainStyle());
+
+function simulated(more: string, options: SimulateOptions = {}, rate = 50): RunResult {
+  const text = `
+duration: 20s
+servers: {pg1: {}, pg2: {standby_of: pg1}}
+workload: {pgbench: {scale: 10}, clients: {app: {count: 2, rate: ${rate}/s}}}
+${more}`;
+  return simulate(load(text).runs[0]!, options) as RunResult;
+}
+
+describe('the short report', () => {
+  it('has the answer, the variants and one table', async () => {
+    await expect(renderBrief(failover, plainStyle(80))).toMatchFileSnapshot('golden/brief.txt');
+  });
+
+  it.each([
+    ['commits.lost', 'LOST COMMITS'],
+    ['split_brain.duration', 'SPLIT BRAIN'],
+    ['outage.write', 'DOWNTIME'],
+    ['outage.read', 'DOWNTIME'],
+  ])('gives no tick to a run with %s, and says whether a check expects it', (metric, word) => {
+    const checked = (text: string) =>
+      run({ metrics: { [metric]: 7 }, expect: [compared(`${metric} ${text}`, 7, 0, true)] });
+    const expected = checked('> 0');
+    expect(brief(expected)).toContain(`! base  ${word} (expected); passed (1 check)`);
+    expect(brief(checked('< 9'))).toContain(`! base  ${word}; passed (1 check)`);
+    expect(brief(expected) + verbose(expected)).not.toContain('✓');
+    expect(renderBrief(reportOf(expected), colourStyle())).not.toContain('\x1b[32m');
+    expect(renderHtml(reportOf(expected))).toContain('class="answer harmed"');
+  });
+
+  it('does not take one cancelled report for downtime', () => {
+    const metrics = {
+      errors: 1,
+      'outage.read': 8,
+      'clients.a.errors': 1,
+      'clients.a.outage.read': 8,
+    };
+    expect(brief(run({ metrics }))).not.toContain('DOWNTIME');
+    expect(brief(run({ metrics: { ...metrics, 'clients.a.errors': 90 } }))).toContain('DOWNTIME');
+  });
+
+  it("shows the base's name and title to people, and `base` in JSON", () => {
+    const report = { ...reportOf(run({ title: '<i>Local\x1b NVMe' })), baseName: 'nvme' };
+    expect(renderBrief(report, plainStyle())).toMatch(/nvme .*<i>Local\\u001b NVMe/);
+    expect(renderHtml(report)).toMatch(/<b>nvme<\/b><\/td>\s*<td>&lt;i&gt;Local/);
+    expect(JSON.parse(renderJson(report)).runs[0].variant).toBe('base');
+  });
+
+  it('keeps a large sweep on one screen, with the point that fails', () => {
+    const points = Array.from({ length: 200 }, (_, n) =>
+      run({
+        variant: `a.n=${n}`,
+        set: { 'a.n': n },
+        verdict: n < 199 ? 'held' : 'failed',
+        metrics: { 'throughput.tps': n },
+        slo: [compared('throughput.tps < 199', n, 199, n < 199)],
+      }),
+    );
+    const lines = brief(...points).split('\n');
+    expect(lines.length).toBeLessThanOrEqual(45);
+    expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+    expect(lines).toContainEqual(expect.stringMatching(/^✗ 199 +199\/s$/));
+  });
+
+  it('puts the warning that undermines the answer first, and counts the guesses', () => {
+    const guesses = Array.from(
+      { length: 22 },
+      (_, i): Warning => ({ code: 'guessed-statistics', text: `guess ${i}` }),
+    );
+    const warned = run(warningFields([...guesses, { code: 'unverified', text: 'never compared' }]));
+    expect(brief(warned).match(/(?<=warning: ).*/g)).toEqual(['never compared', 'guess 0']);
+    expect(brief(warned)).toContain('21 warnings not shown: guessed-statistics (21)');
+    expect(verbose(warned).match(/warning: /g)).toHaveLength(23);
+  });
+
+  it('gives a checked metric its own row only if it repeats no other', () => {
+    const name = 'clients.app.latency.write.p99';
+    const having = (value: number) =>
+      run({
+        metrics: { 'latency.write.p99': 1, [name]: value },
+        expect: [compared(`${name} < 5s`, value, 5, true)],
+      });
+    expect(verbose(having(1))).not.toContain(name);
+    expect(brief(having(2))).toMatch(/p99 write latency of app +2 s/);
+  });
+});
+
+describe('a simulated run', () => {
+  const chartOf = (result: RunResult) => /^ {2}base {2}([▁-█ ]{60,})$/m.exec(brief(result))![1]!;
+
+  it('that is healthy and idle has no blank column and no busiest resource', () => {
+    const healthy = simulated('', {}, 2);
+    expect(chartOf(healthy)).not.toContain(' ');
+    expect(verbose(healthy)).not.toContain('busiest');
+  });
+
+  it('counts the requests that queued during an outage to the outage', () => {
+    const served: { at: number; latency: number }[] = [];
+    const result = simulated('faults: [{at: 8s, pause: pg1, for: 5s}]', {
+      onBuilt: ({ observed }) =>
+        observed.workload.acknowledged.observe((at, _, __, latency) => {
+          served.push({ at: at / 1e9, latency: latency / 1e9 });
+        }),
+    });
+    const { before, during, after } = result.periods!;
+    for (const { from, until, metrics } of [before!, during, after!]) {
+      const own = served.filter(({ at }) => from <= at && at < until).map((each) => each.latency);
+      const p99 = own.sort((a, b) => a - b)[Math.ceil(0.99 * own.length) - 1]!;
+      expect(metrics['throughput.tps']).toBeCloseTo(own.length / (until - from), 6);
+      expect(metrics['latency.write.p99']! / p99).toBeCloseTo(1, 2);
+    }
+    const delayed = served.filter(({ latency }) => latency > 0.05);
+    expect(delayed.length).toBeGreaterThan(200);
+    expect(delayed.filter(({ at }) => at < during.from || at > during.until)).toEqual([]);
+    expect(during.from).toBeCloseTo(8, 0);
+    expect(during.until).toBeLessThan(15);
+    expect(brief(result)).toMatch(/write p99, normal running .* ms\n +during .*\d s\n +after.* ms/);
+    expect(chartOf(result)).toMatch(/^\S{27,30} {17,20}\S+$/);
+  });
+
+  it('that never recovers gives the age of its waiting requests as a lower bound', () => {
+    const result = simulated('faults: [{at: 8s, pause: pg1}]');
+    expect(result.periods!.after).toBeNull();
+    expect(brief(result)).toMatch(/during outage and catch-up +≥ 1[12]\.\d s/);
+  });
+
+  it('does not count a powered-off standby in the replay lag', () => {
+    const result = simulated('faults: [{at: 8s, power_off: pg2}]');
+    expect(result.metrics['servers.pg2.replication.replay_lag.max']).toBeGreaterThan(11);
+    expect(verbose(result)).toMatch(/max replay lag +(0 s|[\d.]+ [µm]s)/);
+  });
+
+  it('has one name and one colour for each wait event on its page', () => {
+    const result = simulated("postgresql: {synchronous_standby_names: '*'}");
+    const { lines } = timeSection([result]).charts.find(({ isStacked }) => isStacked)!;
+    const legend = /id="waits".*?<\/p>/s.exec(renderHtml(reportOf(result)))![0];
+    const bars = [...legend.matchAll(/--series-(\d)\)"><\/span>([A-Z][^<]+)/g)];
+    expect(bars.length).toBeGreaterThan(1);
+    for (const [, style, name] of bars)
+      expect(lines.find((line) => line.name === name)?.style).toBe(Number(style));
+  });
+});
