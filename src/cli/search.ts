@@ -1,6 +1,7 @@
 /** The options, progress, error handling and output that the searching commands share. */
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
+import { counted } from '../kernel/format.ts';
 import { toSeconds } from '../kernel/time.ts';
 import { writeWhole } from '../platform/output-files.ts';
 import { rankedTexts } from '../report/terminal/study-warnings.ts';
@@ -177,7 +178,7 @@ class SearchProgress {
     this.line.show(() => {
       const { step, shares, finished } = this;
       const percent = Math.floor((100 * shares.reduce((a, b) => a + b, 0)) / shares.length);
-      return `${step}: ${percent} % of ${shares.length} runs; ${finished} finished in all`;
+      return `${step}: ${percent} % of ${counted(shares.length, 'run')}; ${finished} finished in all`;
     });
   }
 }

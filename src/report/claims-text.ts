@@ -92,9 +92,10 @@ function statementBlocks(claims: readonly ListedClaim[], count: number, style: S
   return [...new Set(shown.map(({ verdict }) => verdict))].map((verdict) => {
     const own = shown.filter((each) => each.verdict === verdict);
     const part = own.length < totals[verdict] ? ` (${own.length} of ${totals[verdict]})` : '';
-    const lines = own.flatMap(({ says, scenario }) =>
-      wrap(`"${says.trim()}" (${scenario})`, style.width - 2, 2),
-    );
+    const lines = own.flatMap(({ says, scenario, byConstruction }) => {
+      const remark = verdict === 'contradicted' && byConstruction ? ', by construction' : '';
+      return wrap(`"${says.trim()}" (${scenario}${remark})`, style.width - 2, 2);
+    });
     return [painted(verdict, style) + part, ...lines.map((line) => `  ${line}`)];
   });
 }

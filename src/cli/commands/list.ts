@@ -35,9 +35,7 @@ function summaryText({ noun, groups }: ScenarioListing, style: Style): string {
       `${String(entries.length).padStart(3)}  ${title}`,
     ],
   );
-  const answer =
-    `${counted(all.length, noun)} in ${counted(groups.length, 'topic')}. Run one with ` +
-    '`pgherd run NAME`, then see why with `pgherd explain NAME`.';
+  const answer = `${counted(all.length, noun)} in ${counted(groups.length, 'topic')}.`;
   const more: NamedRow[] = [
     ['pgherd list failover', 'the scenarios of a topic, with their run times'],
     ['pgherd list vacuum', 'those whose name, title or lesson has a word'],
@@ -45,7 +43,10 @@ function summaryText({ noun, groups }: ScenarioListing, style: Style): string {
   ];
   return blocksText([
     wrap(answer, style.width).map(style.strong),
-    [style.strong('Start here'), ...namedLines(first, style, true)],
+    [
+      style.strong('Start here, with `pgherd run NAME` and `pgherd explain NAME`'),
+      ...namedLines(first, style, true),
+    ],
     [style.strong('Topics'), ...namedLines(topics, style)],
     [style.strong('More'), ...namedLines(more, style, true)],
   ]);

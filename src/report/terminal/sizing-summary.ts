@@ -5,6 +5,7 @@ import { codedWarnings } from '../../measure/warnings.ts';
 import type { Ladder } from '../../studies/ladder/ladder.ts';
 import type { Sizing, Winner } from '../../studies/size/result.ts';
 import { formatDollars } from '../bill.ts';
+import { basisText } from '../confidence.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { matchLines } from '../match.ts';
 import { figuresText } from '../ranges.ts';
@@ -56,7 +57,9 @@ function leadBlocks(sizing: Sizing, lead: Winner, style: Style): string[][] {
   const checks = lead.checks.filter(({ text, holds }) => !holds || !implied.includes(text));
   const facts = [
     ...checkLines(sizing, { ...lead, checks }),
-    ...(lead.ranges ? [`on a real server: ${figuresText(lead.ranges.figures)}`] : []),
+    ...(lead.ranges
+      ? [`on a real server: ${figuresText(lead.ranges.figures)}`, basisText(lead.ranges)]
+      : []),
     ...(recommended ? marginLines(recommended) : []),
     ...(lead.availability ? [yearText(lead.availability)] : []),
     ...(cheaper
