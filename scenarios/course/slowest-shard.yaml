@@ -63,7 +63,7 @@ questions:
         right_if: [base.latency.p50 <= 20ms, variants.every-shard.latency.p50 > 20ms]
       - text: It jumps on both sides
         right_if: [base.latency.p50 > 20ms, variants.every-shard.latency.p50 > 20ms]
-    watch: From 5 s, compare the two sides in the chart of the median latency (p50).
+    watch: From 5 s, compare the median latency under the two diagrams.
     moments:
       - event: fault.began
         caption: >-
@@ -71,22 +71,20 @@ questions:
           before.
       - side: one-shard
         at: 8s
-        event: fault.began
+        when: [latency.p50 < 5ms, latency.p99 > 100ms]
         caption: >-
           Only the queries whose key is on shard-2 wait. They raise the p99, but the median query
           never goes there.
       - side: every-shard
         at: 10s
-        event: fault.began
+        when: latency.p50 > 100ms
         caption: Every query needs an answer from shard-2, so the median is as slow as that shard.
-    chart: latency.p50
     figures:
       - {label: median latency, metric: latency.p50}
       - {label: p99 latency, metric: latency.p99}
     explanation: >-
       A query that fans out is finished only when its slowest shard has answered. One slow shard
-      therefore delays a quarter of the single-shard queries, but every query that fans out. The
-      spikes in the chart are moments when most queries happened to need that shard.
+      therefore delays a quarter of the single-shard queries, but every query that fans out.
     experiment:
       side: every-shard
       set: {servers.shard.replicas: 8}

@@ -146,7 +146,7 @@ questions:
     moments:
       - side: slow-queries
         at: 3s
-        when: [pgbouncer.pool.busy == 25, pgbouncer.pool.waiting > 300]
+        when: [pgbouncer.pool.busy == 25, pgbouncer.pool.waiting > 500]
         caption: >-
           The reports hold all 25 server connections. Short queries find none free, and queue in
           PgBouncer.

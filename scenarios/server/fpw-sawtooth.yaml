@@ -85,20 +85,23 @@ questions:
         right_if: base.servers.main.wal.bytes > 1.1 * variants.longer.servers.main.wal.bytes
       - text: The one with a checkpoint every 90 s
         right_if: base.servers.main.wal.bytes < 0.9 * variants.longer.servers.main.wal.bytes
-    watch: In the chart, watch the rate of WAL just after each checkpoint begins.
+    watch: Watch the rate of WAL just after each checkpoint begins.
     moments:
       - side: frequent
+        at: 31s
         event: server.checkpoint
         caption: >-
-          A checkpoint begins. From now on, the first change to each page writes the whole page to
+          A checkpoint began. From now on, the first change to each page writes the whole page to
           the WAL.
       - side: frequent
         event: server.checkpoint
         count: 2
+        at: 61s
         caption: >-
           The WAL rate had fallen, because most pages had their full-page image. The next checkpoint
           starts them all over.
       - side: longer
+        at: 91s
         event: server.checkpoint
         caption: >-
           Only now does this server begin a checkpoint. Until here it wrote each page's image at

@@ -116,7 +116,7 @@ questions:
         right_if: base.outage.write >= 10s
     watch: From 5 s, watch how long xmin is held, and the number of dead tuples.
     moments:
-      - when: servers.main.xmin_horizon.age > 1s
+      - when: servers.main.xmin_horizon.age > 1.5s
         caption: >-
           A session is idle in its transaction and holds the xmin horizon. No row version that dies
           from now on can be removed, in any table.

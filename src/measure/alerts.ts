@@ -8,13 +8,12 @@ import { type Nanoseconds, NEVER, toSeconds } from '../kernel/time.ts';
 import type { MetricDefinition, MetricSheet } from './family.ts';
 import type { RunEvent } from './result.ts';
 
-/** Returns the current value of a gauge, named without a suffix. */
-export type GaugeReader = (gauge: string) => number | null | undefined;
-
 export interface AlertRule {
   readonly name: string;
+  /** The gauges that the condition reads. */
+  readonly gauges: readonly string[];
   /** Evaluates the condition, given a lookup of current gauge values. */
-  holds(readGauge: GaugeReader): boolean;
+  holds(readGauge: (gauge: string) => number | null | undefined): boolean;
   /** How long the condition must hold before firing; `every` is the evaluation interval. */
   readonly for: Nanoseconds;
   readonly every: Nanoseconds;
@@ -109,7 +108,7 @@ export class Alerts {
     return this.alerts.reduce((least, { dueAt }) => Math.min(least, dueAt), NEVER);
   }
 
-  evaluate(now: Nanoseconds, readGauge: GaugeReader): void {
+  evaluate(now: Nanoseconds, readGauge: (gauge: string) => number | null | undefined): void {
     for (const alert of this.alerts) {
       if (alert.dueAt === now) alert.evaluate(now, alert.rule.holds(readGauge));
     }

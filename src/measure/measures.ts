@@ -1,9 +1,9 @@
 import { type Nanoseconds, NEVER } from '../kernel/time.ts';
-import { type AlertRule, Alerts, type GaugeReader } from './alerts.ts';
+import { type AlertRule, Alerts } from './alerts.ts';
 import { FAMILIES, familyOfGauge } from './catalog.ts';
 import { consistencyChecks } from './consistency/catalog.ts';
 import type { ConsistencyCheck } from './consistency/check.ts';
-import { allOf, type Meter, type MetricFamily, MetricSheet } from './family.ts';
+import { allOf, type Meter, MetricSheet } from './family.ts';
 import type { OperationHistory } from './history/history.ts';
 import { InvariantWatches, type Promised } from './invariants/watches.ts';
 import { AroundOutage } from './latency/around-outage.ts';
@@ -72,7 +72,8 @@ export class Measures {
   private readonly statements: Statements;
   private readonly outages: Outages;
   private readonly alerts: Alerts;
-  private readonly meterOf: ReadonlyMap<MetricFamily | undefined, Meter | null>;
+  /** The meters whose gauges alert rules read. */
+  private readonly watched: readonly Meter[];
   private warm: boolean;
 
   constructor(
@@ -93,7 +94,8 @@ export class Measures {
     this.invariants = new InvariantWatches(run, this.shared, listed);
     this.warm = run.clock.now >= run.warmup;
     this.alerts = new Alerts(rules, run.clock.now);
-    this.meterOf = new Map(FAMILIES.map((family, i) => [family, meters[i] ?? null]));
+    const families = new Set(rules.flatMap(({ gauges }) => gauges.map(familyOfGauge)));
+    this.watched = FAMILIES.flatMap((family, i) => (families.has(family) && meters[i]) || []);
   }
 
   /** Adds a meter for the periods around downtime; null without faults. Call before the run. */
@@ -111,18 +113,10 @@ export class Measures {
   onDue(): void {
     const { clock, warmup } = this.run;
     if (!this.warm && clock.now === warmup) this.atWarmup();
-    if (clock.now === this.alerts.dueAt) this.alerts.evaluate(clock.now, this.gauges());
-  }
-
-  /** Returns a reader that is valid until the simulation advances. */
-  gauges(): GaugeReader {
-    const { clock, warmup } = this.run;
+    if (clock.now !== this.alerts.dueAt) return;
     const sheet = new MetricSheet(Math.max(0, clock.now - warmup));
-    return (gauge) => {
-      const name = `${gauge}.end`;
-      if (!sheet.values.has(name)) this.meterOf.get(familyOfGauge(gauge))?.report(sheet);
-      return sheet.values.get(name);
-    };
+    for (const meter of this.watched) meter.report(sheet);
+    this.alerts.evaluate(clock.now, (gauge) => sheet.values.get(`${gauge}.end`));
   }
 
   /** Resets the metrics. The clock must be exactly at the end of the warm-up. */

@@ -18,6 +18,7 @@ export function packScenario(runs: readonly Run[], plans: PackedScenario['plans'
   };
   const variants = runs.map((run) => ({
     name: run.variant,
+    label: run.name ?? run.variant,
     title: run.title,
     keys: Object.entries(valuesOf(run))
       .filter(([, section]) => section !== undefined)

@@ -1,6 +1,5 @@
 /** Simulates one request and streams its frames. The worker is a thin shell around this. */
 import { MILLISECOND, type Nanoseconds, toSeconds } from '../kernel/time.ts';
-import type { GaugeReader } from '../measure/alerts.ts';
 import { topologyOf } from '../report/topology/topology.ts';
 import type { World } from '../run/build/world.ts';
 import { simulate } from '../run/simulate.ts';
@@ -34,10 +33,6 @@ export function playRun({ scenario: packed, run: request }: WorkerRequest, send:
   const { run, saved } = prepared;
   const { scenario } = run;
   let stream: FrameStream | undefined;
-  let gauges: () => GaugeReader;
-  const onGauges = (given: () => GaugeReader) => {
-    gauges = given;
-  };
   const onBuilt = (world: World) => {
     const start = {
       title: run.title,
@@ -50,10 +45,10 @@ export function playRun({ scenario: packed, run: request }: WorkerRequest, send:
     };
     send({ kind: 'started', start });
     const { moments = [], variant } = request;
-    const finder = new MomentFinder(moments, variant, world.sim.trace, () => gauges());
+    const finder = new MomentFinder(moments, variant, world);
     stream = new FrameStream(world, scenario, finder, send);
   };
-  const result = simulate(run, { onBuilt, onGauges });
+  const result = simulate(run, { onBuilt });
   if ('refused' in result) {
     send({ kind: 'problems', problems: result.refused.map(messageOf) });
     return;

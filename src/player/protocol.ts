@@ -45,6 +45,8 @@ export interface PackedScenario {
 
 export interface PackedVariant {
   readonly name: string;
+  /** The name to show, which for the base is the one that the file gives it. */
+  readonly label: string;
   readonly title: string;
   /** Its top-level keys, each with an index into `sections`. */
   readonly keys: readonly (readonly [key: string, section: number])[];

@@ -4,7 +4,7 @@
  */
 
 import { type Nanoseconds, type Note, SECOND, toSeconds } from '../kernel/index.ts';
-import type { AlertRule, GaugeReader } from '../measure/alerts.ts';
+import type { AlertRule } from '../measure/alerts.ts';
 import { OperationHistory } from '../measure/history/history.ts';
 import { Measures } from '../measure/measures.ts';
 import { downtimesOf } from '../measure/outages/downtime.ts';
@@ -49,8 +49,6 @@ export interface SimulateOptions {
   readonly onProgress?: (simulated: Nanoseconds) => void;
   /** Called with the simulated system before it runs, for callers that observe it. */
   readonly onBuilt?: (world: World) => void;
-  /** Called after `onBuilt` with a function that reads the gauges at the present instant. */
-  readonly onGauges?: (gauges: () => GaugeReader) => void;
   /** Called between events whenever the series are sampled, about 200 times in a run. */
   readonly onSample?: () => void;
   /** Ends the run early, for digest checks. */
@@ -122,7 +120,6 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
   const history = recorded ? new OperationHistory(observed) : null;
   const alerts = scenario.alerts.map(ruleOf);
   const measures = new Measures(observed, scenario.invariants, history, alerts);
-  options.onGauges?.(() => measures.gauges());
   const aroundOutage = measures.measurePeriods();
   const rule = mayStop ? new StoppingRule(world, capped, targets, target!) : null;
   const driver = new Driver(sim, measures, options.onProgress);
@@ -243,7 +240,8 @@ function missedExpectations(
 
 /** Converts an alert into the rule that the measurement layer evaluates. */
 function ruleOf({ name, when, holdsFor, every }: Alert): AlertRule {
-  return { name, for: holdsFor, every, holds: (shows) => evaluate(when, shows).holds };
+  const gauges = metricsOf(when).map((metric) => metric.name);
+  return { name, gauges, for: holdsFor, every, holds: (shows) => evaluate(when, shows).holds };
 }
 
 /** Merges the run's one-off events with its alert events. */

@@ -8,6 +8,7 @@ function evaluated(values: readonly (number | null)[], holdsFor = MINUTE) {
   const every = 15 * SECOND;
   const rule = {
     name: 'behind',
+    gauges: ['lag'],
     holds: (shows: (gauge: string) => number | null | undefined) => (shows('lag') ?? 0) > 5,
     for: holdsFor,
     every,

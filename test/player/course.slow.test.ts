@@ -98,7 +98,11 @@ const CAPTIONS: Record<string, ((frame: Frame) => boolean)[]> = {
     ({ pools: [pool] }) => pool!.active === 30 && pool!.waiting > 0,
     ({ errorsPerSecond }) => errorsPerSecond > 0,
   ],
-  'fan-out': [({ at }) => at >= 5e9, ({ at }) => at > 6e9, ({ at }) => at > 6e9],
+  'fan-out': [
+    ({ slowPaths }) => slowPaths.some(({ to }) => to === 'shard-2'),
+    ({ latency }) => latency!.p99 > 20 * latency!.p50,
+    ({ latency }) => latency!.p50 > 100e6,
+  ],
   'separated-storage': [
     (frame) => isCut(frame) && !isOff(frame),
     isOff,
@@ -162,6 +166,12 @@ describe.each(COURSE)('the lesson of %s', (name) => {
         expect(CAPTIONS[lesson.id]![i]!(frame), moment.caption).toBe(true);
       }
   });
+
+  if (lesson.id === 'pooling')
+    it("has the same results without watching its pooler's gauges", () => {
+      const { variant } = sides[1]!;
+      expect(runs.get(variant)!.result).toEqual(play(scenario, { variant }).result);
+    });
 
   it('quotes only numbers that are inputs of its runs', () => {
     const inputs = scenario.variants

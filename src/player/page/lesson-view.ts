@@ -119,7 +119,6 @@ function Question({ lesson, onPredict }: Pick<LessonProps, 'lesson' | 'onPredict
 /** Shows the question until playback has reached the end, and then the answer. */
 function lessonPanel(playback: Playback, lesson: Lesson, prediction: number) {
   const question = () => [
-    h('p', null, lesson.setup),
     h('p', null, h('b', null, lesson.question)),
     h(
       'p',
@@ -128,6 +127,7 @@ function lessonPanel(playback: Playback, lesson: Lesson, prediction: number) {
       lesson.choices[prediction]!.text,
     ),
     !playback.hasEnded && button('Skip to the answer', () => playback.skipToEnd()),
+    h('p', { class: 'why' }, lesson.setup),
   ];
   if (!playback.hasEnded) return h(Panel, { views: { Question: question } });
   const views = {

@@ -3,8 +3,9 @@ import { type ComponentChild, h } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { checksOf } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
+import { harmText } from '../../report/harm.ts';
 import { resultTables } from '../../report/result-table.ts';
-import { sides as observed, SIGNS, standingOf } from '../../report/verdicts.ts';
+import { markOf, sides as observed, SIGNS, standingOf } from '../../report/verdicts.ts';
 import type { Playback } from './playback.ts';
 import { badge } from './widgets.ts';
 
@@ -42,7 +43,9 @@ function resultView(playback: Playback, results: readonly RunResult[]) {
   const verdict = (result: RunResult) => {
     const standing = standingOf([result]);
     const [text, colour] = STANDINGS[standing];
-    return h('td', { class: colour }, `${SIGNS[standing]} ${text}`);
+    const harm = harmText([result]);
+    const words = harm ? `${text}; ${harm}` : text;
+    return h('td', { class: harm ? 'bad' : colour }, `${SIGNS[markOf([result])]} ${words}`);
   };
   const figures = (table?.figures ?? []).map(({ label, metric }) =>
     row(label, (_, i) => h('td', null, table!.columns[i]!.cell(metric))),

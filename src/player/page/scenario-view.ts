@@ -25,7 +25,7 @@ export function ScenarioView({ data, speed, nav }: ScenarioProps) {
   const optionsOf = (variant: string): SideOptions => ({
     scenario,
     variant,
-    label: variant,
+    label: variants.find(({ name }) => name === variant)!.label,
     seed: data.seed,
   });
   const playback = usePlayback(data.variants.map(optionsOf), true);
@@ -40,15 +40,15 @@ export function ScenarioView({ data, speed, nav }: ScenarioProps) {
     playback.setSide(1, sides.length > 1 ? null : optionsOf(other.name));
   };
   const names = variants.map(
-    ({ name, title }) =>
-      [name, ![name, scenario.title, ''].includes(title) ? `${name}: ${title}` : name] as const,
+    ({ name, label, title }) =>
+      [name, ![name, scenario.title, ''].includes(title) ? `${label}: ${title}` : label] as const,
   );
   const sideView = (side: Side, index: number) => {
     const { variant } = side.options;
     const name =
       variants.length > 1
         ? select('Variant', variant, names, (picked) => playback.setSide(index, optionsOf(picked)))
-        : h('h2', null, variant);
+        : h('h2', null, side.options.label);
     return h(SideView, { playback, side, heading: [name, saveButton(side)] });
   };
   // `lessonHtml` was sanitized when the page was written.

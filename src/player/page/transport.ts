@@ -23,7 +23,7 @@ const MARK_SLOTS = 300;
 
 /** Moves the focus to the play button, so that Space pauses. */
 export function focusPlayButton(): void {
-  document.querySelector<HTMLElement>('.transport .primary')?.focus();
+  document.querySelector<HTMLElement>('.transport .primary')?.focus({ preventScroll: true });
 }
 
 export function Transport({ playback }: { readonly playback: Playback }) {

@@ -26,7 +26,8 @@ const moment = section('a moment', {
   when: optional(
     oneOrMore(comparison),
     'comparisons that must all be true of current values: gauges without a suffix, ' +
-      'commits.lost, commits.at_risk, commits.waiting, throughput.tps or split_brain.servers',
+      'commits.lost, commits.at_risk, commits.waiting, split_brain.servers, or the last ' +
+      "second's throughput.tps, latency.p50 and latency.p99",
   ),
 });
 
