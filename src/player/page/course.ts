@@ -1,4 +1,4 @@
-/** A page with lessons: their list, or the lesson or other view that the address's fragment names. */
+/** A page with lessons: their list, or the view that the address's fragment names. */
 import { h } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { prepareWorkers } from '../client.ts';

@@ -59,7 +59,7 @@ export class Playback {
     return this.sides.some(({ changes }) => changes.length > 0);
   }
 
-  /** The pauses found so far. A changed run has none, because their captions may be untrue of it. */
+  /** The pauses found so far. A changed run has none, as the captions may be untrue of it. */
   get pauses(): Pause[] {
     const { sides } = this;
     if (this.isChanged) return [];
