@@ -3,9 +3,10 @@ title: An LSN is a byte position in the WAL, and is the same on all servers of a
 lesson: |
   A log sequence number is a 64-bit byte position in the cluster's WAL. `16/B374D848` is
   `0x16 * 2^32 + 0xB374D848`. The difference between two LSNs is an amount of WAL
-  (`pg_wal_lsn_diff`), and the number of the 16 MB segment gives the file name. Every page change has an LSN, and every page
-  stores the LSN of its last change. That is how recovery knows which changes a page already has,
-  and why two servers that have replayed to the same LSN have the same pages.
+  (`pg_wal_lsn_diff`), and the number of the 16 MB segment gives the file name. Every page change
+  has an LSN, and every page stores the LSN of its last change. That is how recovery knows which
+  changes a page already has, and why two servers that have replayed to the same LSN have the same
+  pages.
 
   Here a primary writes for a few seconds, with one standby in the next zone and one half a
   continent away. On all three servers the position only increases. After the clients stop, both

@@ -45,7 +45,7 @@ describe.each(SCENARIOS)('$name', ({ name, text }) => {
     );
   });
 
-  it('describes its variants and their base, and names no RDS class under its own HA manager', () => {
+  it('titles its base and variants, and runs no HA manager on an RDS class', () => {
     const { base, variants = {}, hardware = {}, patroni, repmgr, pg_auto_failover } = parse(text);
     const names = Object.keys(variants);
     expect(names.filter((each) => !variants[each].title)).toEqual([]);

@@ -56,9 +56,19 @@ const FIGURE = new RegExp(
 );
 /** In "2 to 4 ms", the unit belongs to both numbers. */
 const RANGE = new RegExp(String.raw`(?<=\d)(?= (?:to|or|and) ${DIGITS}( ?(?:${UNIT}))(?!\w))`, 'g');
-/** Code, versions, list numbers, times of day, years and SQLSTATEs contain digits, but measure nothing. */
-const NAMES =
-  /`[^`]*`|(?:PostgreSQL|Postgres|PgBouncer|Patroni|MySQL|[Vv]ersion|section|SQLSTATE|error)\s[\d.]+|^\d\. |\d\d:\d\d|\b20[012]\d\b|\(\d{5}\)/gm;
+/** Text that contains digits, but measures nothing. */
+const NAMES = new RegExp(
+  [
+    /`[^`]*`/,
+    /(?:PostgreSQL|Postgres|PgBouncer|Patroni|MySQL|[Vv]ersion|section)\s[\d.]+/,
+    /(?:SQLSTATE|error)\s\d+|\(\d{5}\)/,
+    /^\d\. /, // an item of a list
+    /\d\d:\d\d|\b20[012]\d\b/, // a time of day, or a year
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'gm',
+);
 
 function figuresIn(text: string): Figure[] {
   return [...text.matchAll(FIGURE)].map(([whole, number = '', unit = '']) => {
