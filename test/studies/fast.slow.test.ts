@@ -199,8 +199,8 @@ describe('an estimate', () => {
     const scenario = { name: 'long', durationSeconds: 20, warmupSeconds: 0 };
     const report = { version: '0', scenario, runs: [fast] };
     for (const text of [renderText(report, plainStyle(100)), renderHtml(report)]) {
-      expect(text).toMatch(/~[\d.]+\S* T/);
-      expect(text).toMatch(/~[\d.]+ ms W/);
+      expect(text).toMatch(/~[\d.]+\S* S/);
+      expect(text).toMatch(/~[\d.]+ ms F/);
     }
     expect(JSON.parse(renderJson(report)).runs[0].estimated.origins).toMatchObject({
       'servers.pg1.wal.bytes': 'twin-scaled',
