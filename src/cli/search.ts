@@ -178,7 +178,8 @@ class SearchProgress {
     this.line.show(() => {
       const { step, shares, finished } = this;
       const percent = Math.floor((100 * shares.reduce((a, b) => a + b, 0)) / shares.length);
-      return `${step}: ${percent} % of ${counted(shares.length, 'run')}; ${finished} finished in all`;
+      const runs = counted(shares.length, 'run');
+      return `${step}: ${percent} % of ${runs}; ${finished} finished in all`;
     });
   }
 }

@@ -60,7 +60,9 @@ function verdictCounts(claims: readonly ListedClaim[]): [ClaimVerdict, number][]
 
 function summary(claims: readonly ShownClaim[], notable: readonly string[], style: Style): string {
   const { holds, contradicted } = countsOf(claims);
-  const answer = `Of ${claims.length} claims, the simulations confirm ${holds} and contradict ${contradicted}.`;
+  const answer =
+    `Of ${claims.length} claims, the simulations confirm ${holds} ` +
+    `and contradict ${contradicted}.`;
   const rows = verdictCounts(claims).map(([verdict, count]) => {
     const row = `${String(count).padStart(5)}  ${verdictName(verdict).padEnd(17)}`;
     return row + style.faint(shorten(MEANINGS[verdict], style.width - row.length));

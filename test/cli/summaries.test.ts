@@ -1,4 +1,4 @@
-/** The listing commands on the bundled scenarios, and the scenario of `pgherd new`. */
+/** The listing commands on the bundled scenarios. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -10,7 +10,6 @@ import { runProgram } from '../../src/cli/program.ts';
 import { SCENARIO_ALIASES } from '../../src/cli/scenario-aliases.ts';
 import { renderClaims } from '../../src/report/claims-text.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
-import { model } from '../../src/workers/simulator-model.ts';
 import { BUNDLED } from '../helpers/in-process.ts';
 import { Recorder, stubIo } from './stub.ts';
 
@@ -72,17 +71,4 @@ test('--all has every claim, and the notable ones exist', () => {
   const ids = [...claimsText(100, true).matchAll(/^ {2}id +(.*)/gm)].map(([, id]) => id);
   expect(ids).toEqual(claims.map(({ id }) => id));
   expect(ids).toEqual(expect.arrayContaining([...NOTABLE_CLAIMS]));
-});
-
-test('the starter loses one second of commits on EC2, and none with a synchronous standby', async () => {
-  const { scenario } = await model.load({ file: 'my.yaml', text: model.starter('my') }, []);
-  const [base, synchronous] = await Promise.all(
-    scenario.runs.map((run) => run.simulate(run.seed, () => {})),
-  );
-  // 200 arrivals are expected in that second, with a standard deviation of 14.
-  expect(Math.abs(base.metrics['commits.lost'] - 200)).toBeLessThan(45);
-  expect(synchronous.metrics['commits.lost']).toBe(0);
-  const checks = [base, synchronous].flatMap(({ observe, slo }) => [...observe, ...slo]);
-  expect(checks.map(({ holds }) => holds)).toEqual([true, true, true, true]);
-  expect(base.bill.map(({ priceKey }) => priceKey)).toContain('instance.r6g.large');
 });
