@@ -18,7 +18,8 @@ execFileSync(process.execPath, [PGHERD, 'play', '--export', course]);
 const browser = await startBrowser();
 try {
   const { page, problems } = await openPage(browser, `${pathToFileURL(course).href}#${LESSON}`);
-  const shoot = (name: string) => page.screenshot({ path: join(IMAGES, `${name}.png`) });
+  const shoot = (name: string) =>
+    page.screenshot({ path: join(IMAGES, `${name}.png`), fullPage: true });
   const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
   await page.locator('.drawing svg').nth(1).waitFor();
   await page.getByRole('radio').first().check();

@@ -139,6 +139,7 @@ export interface ClientFrame {
   readonly name: string;
   readonly tps: number;
   readonly errorsPerSecond: number;
+  readonly latency: Frame['latency'];
   /** Open-loop arrivals that wait for a free session. */
   readonly queued: number;
   /** By server: the open connections whose latest statement came from this group. */

@@ -38,8 +38,8 @@ export class FrameRecorder {
   private readonly scenario: Scenario;
   private readonly commits: CommitSampler;
   private readonly transactions: LongTransactions;
-  /** The latencies of recently acknowledged transactions, oldest first. */
-  private readonly latencies: number[] = [];
+  /** The latencies of recently acknowledged transactions by client group, oldest first. */
+  private readonly latencies: number[][];
   private readonly totals: Omit<Totals, 'inserted'>;
   /** The totals at earlier frames, back to the newest that is at least a second old. */
   private readonly history: Totals[];
@@ -59,6 +59,7 @@ export class FrameRecorder {
     ];
     this.groupOf = groupsOfSessions(observed.groups);
     this.risk = new CommitRisk(world);
+    this.latencies = observed.groups.map(() => []);
     this.scenario = scenario;
     this.commits = new CommitSampler(world);
     this.transactions = new LongTransactions(world);
@@ -94,7 +95,7 @@ export class FrameRecorder {
       clients,
       pools: poolsOf(this.world),
       leases: this.leaseFrames(),
-      latency: this.latency(),
+      latency: latencyOf(this.latencies.flat()),
       quorums: quorumsOf(this.world, this.scenario, faults),
       commit: this.commits.sample(),
       ...faults,
@@ -125,16 +126,6 @@ export class FrameRecorder {
     };
   }
 
-  private latency(): Frame['latency'] {
-    const { latencies, totals, history } = this;
-    const count = sum(totals.acknowledged) - sum(history[0]!.acknowledged);
-    latencies.splice(0, latencies.length - count);
-    if (count === 0) return null;
-    const sorted = Float64Array.from(latencies).sort();
-    const quantile = (share: number) => sorted[Math.ceil(share * count) - 1]!;
-    return { p50: quantile(0.5), p99: quantile(0.99) };
-  }
-
   /** Converts an increase since the oldest totals of `history` to a rate per second. */
   private rate(increase: number): number {
     const elapsed = this.world.sim.now - this.history[0]!.at;
@@ -149,7 +140,9 @@ export class FrameRecorder {
       if (group >= 0) counts[group]!++;
     };
     workload.acknowledged.observe(counter(totals.acknowledged));
-    workload.acknowledged.observe((_at, _session, _name, latency) => this.latencies.push(latency));
+    workload.acknowledged.observe((_at, session, _name, latency) =>
+      this.latencies[groupOf[session] ?? -1]?.push(latency),
+    );
     postgres.statementProbes.push({
       begin: ({ server }) => totals.statements[server.index]!++,
       end: () => {},
@@ -219,6 +212,8 @@ export class FrameRecorder {
   private clientFrames(): ClientFrame[] {
     const { observed } = this.world;
     const since = this.history[0]!;
+    for (const [i, recent] of this.latencies.entries())
+      recent.splice(0, recent.length - (this.totals.acknowledged[i]! - since.acknowledged[i]!));
     const served = observed.groups.map(() => new Map<string, number>());
     for (const { server } of this.instances)
       for (const { transaction, endpoint } of server.backends) {
@@ -230,6 +225,7 @@ export class FrameRecorder {
       name: options.name,
       tps: this.rate(this.totals.acknowledged[i]! - since.acknowledged[i]!),
       errorsPerSecond: this.rate(this.totals.errors[i]! - since.errors[i]!),
+      latency: latencyOf(this.latencies[i]!),
       queued: queueLength,
       servers: Object.fromEntries(served[i]!),
     }));
@@ -243,6 +239,13 @@ export class FrameRecorder {
       expiresAt: ttl === null || server < 0 ? null : renewedAt + ttl,
     }));
   }
+}
+
+function latencyOf(latencies: readonly number[]): Frame['latency'] {
+  if (latencies.length === 0) return null;
+  const sorted = Float64Array.from(latencies).sort();
+  const quantile = (share: number) => sorted[Math.ceil(share * sorted.length) - 1]!;
+  return { p50: quantile(0.5), p99: quantile(0.99) };
 }
 
 function poolsOf(world: World): PoolFrame[] {

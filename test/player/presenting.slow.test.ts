@@ -32,8 +32,8 @@ async function openLesson(scenario: string): Promise<Page> {
   return page;
 }
 
-/** Runs in the page. Lists small text and, if `mustFit`, whatever is cut off or overlaps. */
-async function flawsOnScreen(mustFit: boolean): Promise<string[]> {
+/** Runs in the page. Lists small text, and whatever is cut off or overlaps. */
+async function flawsOnScreen(): Promise<string[]> {
   for (let frames = 0; frames < 3; frames++) await new Promise(requestAnimationFrame);
   const flaws: string[] = [];
   for (const element of document.querySelectorAll('#player *')) {
@@ -49,10 +49,9 @@ async function flawsOnScreen(mustFit: boolean): Promise<string[]> {
     const { font } = canvas.getContext('2d')!;
     if (canvas.checkVisibility() && Number.parseFloat(font) < 14) flaws.push(`chart: ${font}`);
   }
-  for (const each of document.querySelectorAll(mustFit ? 'html, .causes, .commit span' : 'html'))
+  for (const each of document.querySelectorAll('html, .causes, .commit span'))
     if (each.scrollHeight > each.clientHeight || each.scrollWidth > each.clientWidth)
       flaws.push(`overflows: ${each.textContent!.slice(0, 80)}`);
-  if (!mustFit) return flaws;
   if (document.querySelector('.t-pannable')) flaws.push('a diagram is cropped');
   const texts = [...document.querySelectorAll('.drawing text')];
   const boxes = texts.map((text) => text.getBoundingClientRect());
@@ -83,10 +82,10 @@ afterAll(async () => {
 
 test.each(COURSE)('%s is presented in text of at least 14 px', async (scenario) => {
   const page = await openLesson(scenario);
-  const check = async (stage: string, mustFit: boolean) =>
-    expect.soft(await page.evaluate(flawsOnScreen, mustFit), stage).toEqual([]);
+  const check = async (stage: string) =>
+    expect.soft(await page.evaluate(flawsOnScreen), stage).toEqual([]);
   await press(page, 'Present');
-  await check('question', true);
+  await check('question');
   await page.getByRole('radio').first().check();
   await press(page, 'Predict and play');
   await page.keyboard.press('ArrowLeft');
@@ -96,13 +95,13 @@ test.each(COURSE)('%s is presented in text of at least 14 px', async (scenario) 
   for (const [i, moment] of moments.entries()) {
     await moment.dispatchEvent('click');
     await page.locator('.caption').waitFor();
-    await check(`moment ${i}`, true);
+    await check(`moment ${i}`);
   }
   await press(page, 'Go to the end');
   await page.locator('.answer').waitFor();
   await press(page, 'Charts');
   await page.locator('.plots canvas').waitFor();
-  await check('answer', false);
+  await check('answer');
   await page.keyboard.press('Escape');
   await until(() => page.locator('.presenting').count()).toBe(0);
 });

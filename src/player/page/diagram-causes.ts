@@ -100,7 +100,7 @@ function transactionText(long: LongTransactionFrame, { edges }: Topology, frame:
     queued > 0 &&
       `holding ${counted(count, 'pooled connection')} with ${counted(queued, 'client')} waiting`,
   ].filter(Boolean);
-  const subject = `"${name}"${count > 1 ? ` and ${count - 1} more` : ''} of ${group} on ${server}`;
+  const subject = `Transaction "${name}"${count > 1 ? ` and ${count - 1} more` : ''} from ${group} on ${server}`;
   const open = `open for ${formatSeconds(Math.floor(age / SECOND))}`;
   return `${subject}: ${[open, state, ...effects].join(', ')}`;
 }

@@ -1,8 +1,11 @@
 /** Draws the steps of one sampled commit, with their times since the client began. */
 import { h, type VNode } from 'preact';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
-import { toSeconds } from '../../kernel/time.ts';
+import { SECOND, toSeconds } from '../../kernel/time.ts';
 import type { CommitStep, Frame } from '../frame-model.ts';
+
+/** A finished sample that is older than this has had no commit to replace it. */
+const STALE_AFTER = 2 * SECOND;
 
 export function commitSteps(frame: Frame | null): VNode {
   const attributes = { class: 'commit', 'aria-label': 'One commit' };
@@ -28,6 +31,10 @@ export function commitSteps(frame: Frame | null): VNode {
     return item(names[kind], details[state], state);
   });
   const title = `A commit of client ${session}. Times count from the start of its transaction.`;
-  const start = item('one commit', `at ${formatFixedSeconds(toSeconds(began), 2)}`);
-  return h('ol', { title, ...attributes }, start, items) as VNode;
+  const isStale = steps.every(({ at }) => at !== null && frame.at - at > STALE_AFTER);
+  const start = item(
+    isStale ? 'last commit' : 'one commit',
+    `at ${formatFixedSeconds(toSeconds(began), 2)}`,
+  );
+  return h('ol', { title, 'data-stale': isStale, ...attributes }, start, items) as VNode;
 }

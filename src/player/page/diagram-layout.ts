@@ -18,12 +18,16 @@ export function isOneLine({ kind, members }: TopologyNode): boolean {
   return members.length === 1 && ['dcs', 'storage', 'proxy'].includes(kind);
 }
 
-/** Prefers a layout that fits at full scale, then more lines of text, then one that fills `space`. */
-export function bestLayout(topology: Topology, space: Size): Layout {
+/**
+ * Prefers a layout that fits at full scale, then more lines of text, then one that fills `space`.
+ * Of those that must be cropped to reach `leastScale`, it prefers narrow boxes.
+ */
+export function bestLayout(topology: Topology, space: Size, leastScale = 0): Layout {
   const ranked = [4, 3, 2].flatMap((notes) =>
     layoutsOf(topology, notes).map((layout) => {
       const scale = scaleToFit(legend(topology.edges, layout), space);
-      return { layout, notes, scale, area: scale * scale * layout.spacing.nodeWidth };
+      const area = scale * scale * layout.spacing.nodeWidth;
+      return { layout, notes, scale, area: scale < leastScale ? -area : area };
     }),
   );
   ranked.sort(

@@ -1,7 +1,7 @@
 /** Draws the nodes with their state at an instant. */
 
 import { formatCount, formatSeconds } from '../../kernel/format.ts';
-import { SECOND } from '../../kernel/time.ts';
+import { SECOND, toSeconds } from '../../kernel/time.ts';
 import type { Box, Layout } from '../../report/topology/layout.ts';
 import type { Topology, TopologyNode } from '../../report/topology/model.ts';
 import {
@@ -115,7 +115,9 @@ function clientLine({ members }: TopologyNode, frame: Frame, age: number | undef
   if (queued > 1) return [`${formatRate(tps)} tps, ${formatCount(queued)} queued`, 't-warn'];
   if (age !== undefined && tps === 0)
     return [`in transaction ${formatSeconds(Math.floor(age / SECOND))}`, 't-warn'];
-  return [`${formatRate(tps)} tps`, ''];
+  const latency = own.length === 1 && own[0]!.latency;
+  const median = latency ? `, p50 ${formatSeconds(toSeconds(latency.p50))}` : '';
+  return [`${formatRate(tps)} tps${median}`, ''];
 }
 
 const MOST_QUEUE_DOTS = 10;
@@ -144,11 +146,11 @@ function poolLook({ label, members }: TopologyNode, { width }: Box, frame: Frame
       text(
         `${formatCount(waiting)} waiting`,
         [PADDING, 50],
-        half,
+        half - 2,
         14,
         waiting > 0 ? 't-warn' : 't-faint',
       ),
-      text(`${active}/${active + idle} active`, [width - PADDING, 50], half, 14, 't-end'),
+      text(`${active}/${active + idle} busy`, [width - PADDING, 50], half - 6, 14, 't-end'),
       shape('rect', { width: half, class: 't-track', ...bar }),
       shape('rect', {
         width: (half * active) / Math.max(1, active + idle),

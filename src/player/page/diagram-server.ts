@@ -115,15 +115,15 @@ function notesOf(server: ServerFrame, frame: Frame, slowness: string | null): Li
     server.role === 'standby' && lagLine(server, frame),
     waitingCommits > 0 && [`${counted(waitingCommits, 'commit')} waiting`, 't-warn'],
     cancelled > 0 && cancellations,
-    isHeld && [`xmin held for ${formatSeconds(Math.floor(horizon.age / SECOND))}`, 't-warn'],
     isHeld && dead !== false && [dead, 't-warn'],
+    isHeld && [`xmin held for ${formatSeconds(Math.floor(horizon.age / SECOND))}`, 't-warn'],
     isHeld && [`by ${horizon.holder}`, 't-warn'],
     server.isCheckpointing && [isPrimary ? 'checkpoint running' : 'restartpoint running'],
-    inFlight > 0 && [`${formatBytes(inFlight)} in flight`],
     isPrimary && walPerSecond > 0 && [`WAL ${formatBytes(Math.round(walPerSecond))}/s`],
     statementsPerSecond > 0 && [`${formatRate(statementsPerSecond)} statements/s`],
     !isHeld && dead !== false && [dead, 't-faint'],
     [counted(server.connections, 'connection'), 't-faint'],
+    inFlight > 0 && [`${formatBytes(inFlight)} in flight`],
   ];
   return notes.filter((note) => note !== false);
 }

@@ -95,8 +95,8 @@ export class Diagram {
       `${leastHeight(topology, container.clientWidth)}px`,
     );
     const space = container.getBoundingClientRect();
-    this.layout = bestLayout(topology, space);
     const leastScale = Number(getComputedStyle(container).getPropertyValue('--least-scale'));
+    this.layout = bestLayout(topology, space, leastScale);
     this.camera.resize(legend(topology.edges, this.layout), space, leastScale);
     this.update(this.frame, this.time);
   }

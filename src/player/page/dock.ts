@@ -28,7 +28,7 @@ export function Dock({ playback, firstPanel, chart, suggestion }: DockProps) {
   const isSmall = playback.sides.every(
     ({ recording }) => recording && recording.start.topology.nodes.length <= MOST_NODES_WITH_CHART,
   );
-  const startsHidden = isPresenting && !playback.hasEnded && !(chart && isSmall);
+  const startsHidden = isPresenting && !playback.isAtEnd && !(chart && isSmall);
   const [isHidden, setHidden] = useState(startsHidden);
   useEffect(() => setHidden(startsHidden), [playback.hasEnded, startsHidden]);
   const details = {
