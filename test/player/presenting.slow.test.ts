@@ -99,9 +99,11 @@ test.each(COURSE)('%s is presented in text of at least 14 px', async (scenario) 
   }
   await press(page, 'Go to the end');
   await page.locator('.answer').waitFor();
+  await check('answer');
+  await press(page, 'Results');
   await press(page, 'Charts');
   await page.locator('.plots canvas').waitFor();
-  await check('answer');
+  await check('chart');
   await page.keyboard.press('Escape');
   await until(() => page.locator('.presenting').count()).toBe(0);
 });
