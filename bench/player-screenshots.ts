@@ -10,7 +10,7 @@ import { PGHERD } from '../test/helpers/program.ts';
 const IMAGES = fileURLToPath(new URL('../docs/images/', import.meta.url));
 const LESSON = 'recovery-conflicts';
 /** The simulated second that the pictures of the diagram show. */
-const SECOND = 25;
+const SECOND = 9;
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-screenshots-'));
 const course = join(folder, 'course.html');

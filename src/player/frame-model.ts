@@ -34,7 +34,7 @@ export interface Frame {
   readonly quorums: readonly QuorumFrame[];
   /** Oldest first. */
   readonly longTransactions: readonly LongTransactionFrame[];
-  /** The starts and ends of long transactions found since the previous frame, at their own times. */
+  /** The starts and ends of long transactions found since the previous frame. */
   readonly events: readonly RunEvent[];
   /** Null until a client has committed a write. */
   readonly commit: CommitFrame | null;

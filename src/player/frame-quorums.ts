@@ -61,6 +61,8 @@ function standbyQuorum(primary: Instance, world: World, reaches: Reaches): Quoru
   } = primary;
   const isLocal = ['off', 'local'].includes(server.settings.synchronous_commit);
   if (names === null || (isLocal && waitingSince === null)) return null;
+  // Standbys have yet to connect at the first instant of a run.
+  if (world.sim.now === 0) return null;
   const standbys = standbysOf(primary, world).map((each) => each.server);
   const streaming = senders
     .filter(({ streaming, applicationName }) => streaming && priorityOf(names, applicationName) > 0)

@@ -1,8 +1,8 @@
 /** The oracles are each scenario's own figures, and the effects that its clients feel. */
 import { describe, expect, it } from 'vitest';
 import { MILLISECOND, SECOND } from '../../src/kernel/time.ts';
-import { causesOf } from '../../src/player/page/diagram-causes.ts';
-import { liveEdges } from '../../src/player/page/diagram-edges.ts';
+import { causesOf } from '../../src/player/page/diagram/causes.ts';
+import { liveEdges } from '../../src/player/page/diagram/edges.ts';
 import { bundled, packed, play } from './play.ts';
 
 function watch(source: Parameters<typeof packed>[0], variant = 'base', set: string[] = []) {
@@ -96,6 +96,7 @@ describe('quorums', () => {
     const { at, causes, steps } = small(
       `${servers}\nfaults: [{at: 2s, zone_outage: c}, {at: 5s, partition: [[a], [b]]}]`,
     );
+    expect(causes(0)).not.toContain('LOST');
     expect(at(4.5).tps).toBeGreaterThan(0);
     expect(causes(4.5)).toContain('quorum: ');
     expect(steps(4.5).slice(-2)).toEqual([`${step} done`, 'acknowledgement done']);

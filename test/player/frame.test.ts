@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
 import { type Frame, FrameRecorder } from '../../src/player/frame.ts';
-import { liveEdges } from '../../src/player/page/diagram-edges.ts';
+import { liveEdges } from '../../src/player/page/diagram/edges.ts';
 import { formatLsn } from '../../src/postgres/lsn.ts';
 import { topologyOf } from '../../src/report/topology/topology.ts';
 import { VIEWS } from '../../src/report/views/catalog.ts';

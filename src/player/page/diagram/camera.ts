@@ -1,6 +1,6 @@
 /** Zooms and pans a diagram with the wheel, the pointer and the keyboard, through its viewBox. */
-import type { Point } from '../../report/topology/route.ts';
-import { type Size, scaleToFit } from './diagram-layout.ts';
+import type { Point } from '../../../report/topology/route.ts';
+import { type Size, scaleToFit } from './layout.ts';
 
 const ZOOM_STEP = 1.25;
 const LARGEST_SCALE = 4;

@@ -1,10 +1,10 @@
 /** Finds the links and nodes that a fault degrades. */
-import type { Impairment } from '../../hardware/network.ts';
-import { formatBytes, formatPercent, formatSeconds } from '../../kernel/format.ts';
-import { toSeconds } from '../../kernel/time.ts';
-import type { Topology, TopologyEdge, TopologyNode } from '../../report/topology/model.ts';
-import type { Frame } from '../frame-model.ts';
-import type { LiveEdge } from './diagram-edges.ts';
+import type { Impairment } from '../../../hardware/network.ts';
+import { formatBytes, formatPercent, formatSeconds } from '../../../kernel/format.ts';
+import { toSeconds } from '../../../kernel/time.ts';
+import type { Topology, TopologyEdge, TopologyNode } from '../../../report/topology/model.ts';
+import type { Frame } from '../../frame-model.ts';
+import type { LiveEdge } from './edges.ts';
 
 /** Returns a function that gives an edge's impairment in either direction, or null. */
 export function impairmentsOf(

@@ -1,15 +1,15 @@
 /** The player's animated topology diagram. */
-import type { Layout } from '../../report/topology/layout.ts';
-import type { Topology, TopologyEdge, TopologyNode } from '../../report/topology/model.ts';
-import { legend, type Shape, shape, zoneShapes } from '../../report/topology/shapes.ts';
-import { TOPOLOGY_CSS } from '../../report/topology/style.ts';
-import type { Frame } from '../frame-model.ts';
-import { Camera } from './diagram-camera.ts';
-import { partitionWalls } from './diagram-cuts.ts';
-import { edgeShapes, liveEdges } from './diagram-edges.ts';
-import { bestLayout, leastHeight } from './diagram-layout.ts';
-import { nodeShapes } from './diagram-nodes.ts';
-import { DIAGRAM_CSS } from './diagram-style.ts';
+import type { Layout } from '../../../report/topology/layout.ts';
+import type { Topology, TopologyEdge, TopologyNode } from '../../../report/topology/model.ts';
+import { legend, type Shape, shape, zoneShapes } from '../../../report/topology/shapes.ts';
+import { TOPOLOGY_CSS } from '../../../report/topology/style.ts';
+import type { Frame } from '../../frame-model.ts';
+import { Camera } from './camera.ts';
+import { partitionWalls } from './cuts.ts';
+import { edgeShapes, liveEdges } from './edges.ts';
+import { bestLayout, leastHeight } from './layout.ts';
+import { nodeShapes } from './nodes.ts';
+import { DIAGRAM_CSS } from './style.ts';
 
 export interface DiagramCallbacks {
   /** Called on a click, Enter or Space. `element` is the SVG group, to anchor a menu to. */

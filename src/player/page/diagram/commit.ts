@@ -1,8 +1,8 @@
 /** Draws the steps of one sampled commit, with their times since the client began. */
 import { h, type VNode } from 'preact';
-import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
-import { SECOND, toSeconds } from '../../kernel/time.ts';
-import type { CommitStep, Frame } from '../frame-model.ts';
+import { formatFixedSeconds, formatSeconds } from '../../../kernel/format.ts';
+import { SECOND, toSeconds } from '../../../kernel/time.ts';
+import type { CommitStep, Frame } from '../../frame-model.ts';
 
 /** A finished sample that is older than this has had no commit to replace it. */
 const STALE_AFTER = 2 * SECOND;

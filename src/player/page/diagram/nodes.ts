@@ -1,9 +1,9 @@
 /** Draws the nodes with their state at an instant. */
 
-import { formatCount, formatSeconds } from '../../kernel/format.ts';
-import { SECOND, toSeconds } from '../../kernel/time.ts';
-import type { Box, Layout } from '../../report/topology/layout.ts';
-import type { Topology, TopologyNode } from '../../report/topology/model.ts';
+import { formatCount, formatSeconds } from '../../../kernel/format.ts';
+import { SECOND, toSeconds } from '../../../kernel/time.ts';
+import type { Box, Layout } from '../../../report/topology/layout.ts';
+import type { Topology, TopologyNode } from '../../../report/topology/model.ts';
 import {
   caption,
   nodeShape,
@@ -11,12 +11,12 @@ import {
   type Shape,
   shape,
   text,
-} from '../../report/topology/shapes.ts';
-import type { Frame } from '../frame-model.ts';
-import type { LiveEdge } from './diagram-edges.ts';
-import { isOneLine } from './diagram-layout.ts';
-import { formatRate, type Line, type Look, serverLook } from './diagram-server.ts';
-import { slownessOf } from './diagram-slow.ts';
+} from '../../../report/topology/shapes.ts';
+import type { Frame } from '../../frame-model.ts';
+import type { LiveEdge } from './edges.ts';
+import { isOneLine } from './layout.ts';
+import { formatRate, type Line, type Look, serverLook } from './server.ts';
+import { slownessOf } from './slow.ts';
 
 export function nodeShapes(
   topology: Topology,

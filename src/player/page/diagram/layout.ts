@@ -1,8 +1,13 @@
 /** Chooses the layout that makes the best use of the space on the screen. */
-import { type Layout, layOut, type Rectangle, type Spacing } from '../../report/topology/layout.ts';
-import type { Topology, TopologyNode } from '../../report/topology/model.ts';
-import { legend } from '../../report/topology/shapes.ts';
-import { serverHeight } from './diagram-server.ts';
+import {
+  type Layout,
+  layOut,
+  type Rectangle,
+  type Spacing,
+} from '../../../report/topology/layout.ts';
+import type { Topology, TopologyNode } from '../../../report/topology/model.ts';
+import { legend } from '../../../report/topology/shapes.ts';
+import { serverHeight } from './server.ts';
 
 export type Size = Pick<Rectangle, 'width' | 'height'>;
 

@@ -1,8 +1,8 @@
 /** Finds the nodes that a network fault separates, and draws partitions between zones. */
-import type { Layout } from '../../report/topology/layout.ts';
-import type { Topology, TopologyNode } from '../../report/topology/model.ts';
-import { type Shape, shape } from '../../report/topology/shapes.ts';
-import type { Frame } from '../frame-model.ts';
+import type { Layout } from '../../../report/topology/layout.ts';
+import type { Topology, TopologyNode } from '../../../report/topology/model.ts';
+import { type Shape, shape } from '../../../report/topology/shapes.ts';
+import type { Frame } from '../../frame-model.ts';
 
 const TOOTH = 12;
 

@@ -1,19 +1,19 @@
 /** Works out which edges exist at an instant, and draws them. */
 
-import type { Impairment } from '../../hardware/network.ts';
-import { formatBytes } from '../../kernel/format.ts';
-import type { Layout } from '../../report/topology/layout.ts';
+import type { Impairment } from '../../../hardware/network.ts';
+import { formatBytes } from '../../../kernel/format.ts';
+import type { Layout } from '../../../report/topology/layout.ts';
 import {
   edgeBetween,
   type Topology,
   type TopologyEdge,
   type TopologyNode,
-} from '../../report/topology/model.ts';
-import { type Point, pathThrough, pointAlong, route } from '../../report/topology/route.ts';
-import { edgeShape, type Shape, shape } from '../../report/topology/shapes.ts';
-import type { ClientFrame, Frame } from '../frame-model.ts';
-import { cutsOf } from './diagram-cuts.ts';
-import { impairmentsOf, impairmentText } from './diagram-slow.ts';
+} from '../../../report/topology/model.ts';
+import { type Point, pathThrough, pointAlong, route } from '../../../report/topology/route.ts';
+import { edgeShape, type Shape, shape } from '../../../report/topology/shapes.ts';
+import type { ClientFrame, Frame } from '../../frame-model.ts';
+import { cutsOf } from './cuts.ts';
+import { impairmentsOf, impairmentText } from './slow.ts';
 
 export interface LiveEdge {
   readonly edge: TopologyEdge;

@@ -1,10 +1,10 @@
 /** States under the diagram what is lost, slow or blocked at an instant, and each quorum. */
 import { h, type VNode } from 'preact';
-import { counted, formatSeconds } from '../../kernel/format.ts';
-import { SECOND } from '../../kernel/time.ts';
-import type { Topology } from '../../report/topology/model.ts';
-import type { Frame, LongTransactionFrame, QuorumFrame } from '../frame-model.ts';
-import { impairmentText } from './diagram-slow.ts';
+import { counted, formatSeconds } from '../../../kernel/format.ts';
+import { SECOND } from '../../../kernel/time.ts';
+import type { Topology } from '../../../report/topology/model.ts';
+import type { Frame, LongTransactionFrame, QuorumFrame } from '../../frame-model.ts';
+import { impairmentText } from './slow.ts';
 
 const SEVERITIES = ['alarm', 'warning', 'normal'] as const;
 
@@ -100,7 +100,8 @@ function transactionText(long: LongTransactionFrame, { edges }: Topology, frame:
     queued > 0 &&
       `holding ${counted(count, 'pooled connection')} with ${counted(queued, 'client')} waiting`,
   ].filter(Boolean);
-  const subject = `Transaction "${name}"${count > 1 ? ` and ${count - 1} more` : ''} from ${group} on ${server}`;
+  const others = count > 1 ? ` and ${count - 1} more` : '';
+  const subject = `Transaction "${name}"${others} from ${group} on ${server}`;
   const open = `open for ${formatSeconds(Math.floor(age / SECOND))}`;
   return `${subject}: ${[open, state, ...effects].join(', ')}`;
 }

@@ -6,13 +6,13 @@ import {
   formatCount,
   formatSeconds,
   significant,
-} from '../../kernel/format.ts';
-import { SECOND } from '../../kernel/time.ts';
-import { formatLsn } from '../../postgres/lsn.ts';
-import type { Box } from '../../report/topology/layout.ts';
-import type { TopologyNode } from '../../report/topology/model.ts';
-import { caption, PADDING, type Shape, shape, text } from '../../report/topology/shapes.ts';
-import type { Frame, ServerFrame } from '../frame-model.ts';
+} from '../../../kernel/format.ts';
+import { SECOND } from '../../../kernel/time.ts';
+import { formatLsn } from '../../../postgres/lsn.ts';
+import type { Box } from '../../../report/topology/layout.ts';
+import type { TopologyNode } from '../../../report/topology/model.ts';
+import { caption, PADDING, type Shape, shape, text } from '../../../report/topology/shapes.ts';
+import type { Frame, ServerFrame } from '../../frame-model.ts';
 
 export type Line = readonly [text: string, style?: string];
 
