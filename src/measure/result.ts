@@ -192,9 +192,10 @@ export interface PeriodResult {
 
 /** A run divided by its downtime. A period is null if no measured time falls into it. */
 export interface OutagePeriods {
+  /** Normal running, which ends with the first fault or downtime. */
   before: PeriodResult | null;
   /** Includes the time in which the backlog is served, and any time between several outages. */
-  during: PeriodResult;
+  during: PeriodResult | null;
   after: PeriodResult | null;
 }
 
@@ -327,7 +328,7 @@ export interface RunResult extends Warned, Matched {
   /** By total time, highest first; absent if there are none, or in estimates. */
   statements?: StatementResult[];
   outages: Outage[];
-  /** Present if a run with faults had downtime, except in estimates. Not in the JSON. */
+  /** Present if the run has faults, except in estimates. Not in the JSON. */
   periods?: OutagePeriods;
   /** Lost commits, up to 100,000; `commits.lost` has the full count. */
   losses: LostCommit[];

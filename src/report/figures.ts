@@ -197,7 +197,7 @@ export function storageFiguresOf(runs: readonly RunResult[]): readonly Figure[] 
  */
 export function figuresOf(runs: readonly RunResult[]): Figure[] {
   const asked = askedMetrics(runs, (metric) => repeatedRow(metric, runs) ?? metric);
-  const hasPeriods = runs.some(({ periods }) => periods);
+  const hasPeriods = runs.some(({ periods }) => periods?.during);
   const hasPromotions = runs.some(({ metrics }) => metrics['promotions.count']);
   const key = KEY_FIGURES.flatMap((each): Figure[] => {
     const isAsked = asked.has(each.metric);

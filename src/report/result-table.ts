@@ -44,6 +44,9 @@ export interface ResultTable {
   readonly columns: readonly Column[];
 }
 
+/** A lag of this share of the run lasts for several samples. */
+const LONG_SHARE = 0.02;
+
 /** A page needs the derived figures of each run for both its table and its charts. */
 const WITH_DERIVED = new WeakMap<RunResult, RunResult>();
 
@@ -84,7 +87,7 @@ function cachedWithDerived(run: RunResult): RunResult {
   return WITH_DERIVED.get(run)!;
 }
 
-/** Returns the figures of each period. A run without downtime is all normal running. */
+/** Returns the figures of each period. A run without faults or downtime is all normal running. */
 function periodFigures(run: RunResult): Record<string, number | null> {
   const before = downtimesOf(run).length === 0 ? run : null;
   const parts = run.periods ?? { before, during: null, after: null };
@@ -103,6 +106,8 @@ function periodFigures(run: RunResult): Record<string, number | null> {
  */
 function replayLags(run: RunResult): Match[] {
   const { metrics, outages, series } = run;
+  const isSampled =
+    !run.estimated && Object.keys(series).some((name) => name.startsWith('servers.'));
   return read(metrics)
     .all('servers.<server>.replication.replay_lag.max')
     .flatMap((lag) => {
@@ -110,7 +115,10 @@ function replayLags(run: RunResult): Match[] {
       if (outages.some(({ from, to }) => from === subject && to !== from)) return [];
       const samples = series[`servers.${subject}.replication.replay_lag`]?.v ?? [];
       const isPromoted = outages.some(({ to }) => to === subject);
-      if (!isDisrupted(run) || isPromoted || !samples.includes(null)) return [lag];
+      // A series is left out if its server never lagged in a sample while it ran.
+      const isUnseen = samples.length === 0 && lag.value > run.cost.simulatedSeconds * LONG_SHARE;
+      const wasDown = samples.includes(null) || (isUnseen && isSampled);
+      if (!isDisrupted(run) || isPromoted || !wasDown) return [lag];
       const running = samples.filter((value) => value !== null);
       return running.length === 0
         ? []

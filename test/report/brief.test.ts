@@ -121,7 +121,7 @@ describe('a simulated run', () => {
         }),
     });
     const { before, during, after } = result.periods!;
-    for (const { from, until, metrics } of [before!, during, after!]) {
+    for (const { from, until, metrics } of [before!, during!, after!]) {
       const own = served.filter(({ at }) => from <= at && at < until).map((each) => each.latency);
       const p99 = own.sort((a, b) => a - b)[Math.ceil(0.99 * own.length) - 1]!;
       expect(metrics['throughput.tps']).toBeCloseTo(own.length / (until - from), 6);
@@ -129,11 +129,18 @@ describe('a simulated run', () => {
     }
     const delayed = served.filter(({ latency }) => latency > 0.05);
     expect(delayed.length).toBeGreaterThan(200);
-    expect(delayed.filter(({ at }) => at < during.from || at > during.until)).toEqual([]);
-    expect(during.from).toBeCloseTo(8, 0);
-    expect(during.until).toBeLessThan(15);
+    expect(delayed.filter(({ at }) => at < during!.from || at > during!.until)).toEqual([]);
+    expect(during!.from).toBeCloseTo(8, 0);
+    expect(during!.until).toBeLessThan(15);
     expect(brief(result)).toMatch(/write p99, normal running .* ms\n +during .*\d s\n +after.* ms/);
     expect(chartOf(result)).toMatch(/^\S{27,30} {17,20}\S+$/);
+  });
+
+  it('does not count a fault that causes no downtime as normal running', () => {
+    const pause = (length: string) => simulated(`faults: [{at: 8s, pause: pg1, for: ${length}}]`);
+    const text = brief(pause('5s'), { ...pause('800ms'), variant: 'short' });
+    expect(text).toMatch(/write p99, normal running +(\d\.\d+ ms) +\1\n/);
+    expect(text).toMatch(/write p99, whole run +[\d.]+ s +\d{3} ms/);
   });
 
   it('that never recovers gives the age of its waiting requests as a lower bound', () => {
@@ -145,7 +152,7 @@ describe('a simulated run', () => {
   it('does not count a powered-off standby in the replay lag', () => {
     const result = simulated('faults: [{at: 8s, power_off: pg2}]');
     expect(result.metrics['servers.pg2.replication.replay_lag.max']).toBeGreaterThan(11);
-    expect(verbose(result)).toMatch(/max replay lag +(0 s|[\d.]+ [µm]s)/);
+    expect(verbose(result)).not.toMatch(/max replay lag +[1-9][\d.]* s/);
   });
 
   it('has one name and one colour for each wait event on its page', () => {

@@ -158,7 +158,8 @@ describe('the answer', () => {
     ];
     expect(answerOf(runs)).toBe(
       'async passes its checks; sync fails latency.write.p99 < 20ms (observed 30 ms). ' +
-        'async loses 12 acknowledged commits, while sync loses none. Write latency (p99) is 30 ms ' +
+        'async loses 12 acknowledged commits, while sync loses none. ' +
+        'Write latency (p99) is 30 ms ' +
         'in sync but 5 ms in async; the monthly cost is $150 in sync but $100 in async.',
     );
   });

@@ -111,6 +111,6 @@ variants: {lost: {faults+: [{at: 1s, power_off: pg2}]}}`) as [RunResult, RunResu
     expect(lost.metrics['latency.write.p99']).toBeLessThan(0.5);
     expect(lost.verdict).toBe('failed');
     const table = figureTable([healthy, lost], plainStyle()).join('\n');
-    expect(table).toMatch(/write latency, 99th percentile .* ≥ [23]\.\d+ s/);
+    expect(table).toMatch(/write p99, whole run .* ≥ [23]\.\d+ s/);
   });
 });

@@ -25,12 +25,17 @@ export class AroundOutage {
   private readonly start: Nanoseconds;
   private readonly step: Nanoseconds;
   private readonly slices = Array.from({ length: SLICES }, () => new Slice());
+  /** The slice of the first fault. One that begins in the first slice is part of the setup. */
+  private firstFault = SLICES;
 
   constructor(run: Observed, inFlight: InFlight) {
     this.run = run;
     this.inFlight = inFlight;
     this.start = run.warmup;
     this.step = Math.max(1, Math.ceil((run.duration - run.warmup) / SLICES));
+    run.faults.began.observe((at) => {
+      this.firstFault = Math.min(this.firstFault, this.indexOf(at) || SLICES);
+    });
     run.workload.acknowledged.observe((at, _, transaction, latency, service) => {
       if (at <= this.start) return;
       const slice = this.slices[this.indexOf(at)]!;
@@ -41,13 +46,14 @@ export class AroundOutage {
   }
 
   /**
-   * Returns the periods, or null without downtime. `during` lasts from the first downtime until
-   * the requests that arrived by the end of the last one, and the queue behind them, are served.
+   * Returns the periods. `during` lasts from the first downtime until the requests that arrived by
+   * the end of the last one, and the queue behind them, are served.
    */
-  periods(downtimes: readonly Interval[]): OutagePeriods | null {
+  periods(downtimes: readonly Interval[]): OutagePeriods {
     const { slices } = this;
     const until = Math.max(...downtimes.map((each) => each.until)) * SECOND;
-    if (until <= this.start) return null;
+    if (until <= this.start)
+      return { before: this.period(0, this.firstFault), during: null, after: null };
     const first = this.indexOf(Math.min(...downtimes.map((each) => each.from)) * SECOND);
     const end = this.indexOf(this.run.clock.now - 1) + 1;
     const usualWait = Math.max(0, ...slices.slice(0, first).map((each) => each.longestWait));
@@ -55,7 +61,7 @@ export class AroundOutage {
     let next = Math.max(this.indexOf(until), lastServed) + 1;
     while (next < end && slices[next]!.longestWait > TIMES_USUAL_WAIT * usualWait) next++;
     return {
-      before: first > 0 ? this.period(0, first) : null,
+      before: first > 0 ? this.period(0, Math.min(first, this.firstFault)) : null,
       during: this.period(first, next, next < end ? until : this.run.clock.now),
       after: next < end ? this.period(next, SLICES) : null,
     };

@@ -159,7 +159,7 @@ function speedSpreads(
       ratio: 1.5,
     }));
   const hasOutage = columns.some(({ runs }) =>
-    runs.some(({ periods, outages }) => periods ?? outages.length > 0),
+    runs.some(({ periods, outages }) => periods?.during ?? outages.length > 0),
   );
   const isLatency = ({ metric }: Topic) => metric.includes('latency');
   const speed = [

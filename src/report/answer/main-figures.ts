@@ -1,7 +1,7 @@
 /** Selects the few figures of the results table that a short report shows. */
 import { DERIVED, type Figure, inPeriod, labelAlone, periodOf } from '../figures.ts';
 import { showsHarm } from '../harm.ts';
-import type { ResultTable } from '../result-table.ts';
+import type { Column, ResultTable } from '../result-table.ts';
 
 const MOST_FIGURES = 14;
 /** Variants differ in a figure if its highest value is this multiple of its lowest. */
@@ -49,6 +49,14 @@ export function mostImportant(figures: readonly MainFigure[], most: number): Mai
   return figures.filter((each) => kept.has(each));
 }
 
+/** False if the figure has no normal running, or a fault changed it without causing downtime. */
+function isCoveredByPeriods(metric: string, column: Column): boolean {
+  const [whole, normal] = [column.value(metric), column.value(inPeriod('before', metric))];
+  if (whole === null || normal === null) return whole === null;
+  const hasDowntime = column.runs.some(({ periods }) => periods?.during);
+  return hasDowntime || Math.max(whole, normal) <= DIFFERENT * Math.min(whole, normal);
+}
+
 function reasonFor(figure: Figure, { figures, columns }: ResultTable): Reason | null {
   const { period, metric } = periodOf(figure.metric);
   const runs = columns.flatMap((each) => each.runs);
@@ -62,8 +70,8 @@ function reasonFor(figure: Figure, { figures, columns }: ResultTable): Reason | 
   if (metric === 'commits.lost' && hasOutage) return 'harm';
   if (figure.asked === 'failed') return 'failed';
   if (figure.asked === 'checked') return 'checked';
-  const normal = inPeriod('before', metric);
-  if (period === null && has(normal) && valuesOf(normal).length >= values.length) return null;
+  const hasPeriods = period === null && has(inPeriod('before', metric));
+  if (hasPeriods && columns.every((each) => isCoveredByPeriods(metric, each))) return null;
   const isTail = /^latency\.(read|write)\.p99$/.test(metric);
   const isMainTail = isTail && (metric === 'latency.write.p99' || !has('latency.write.p99'));
   if (period === 'during' || period === 'after') {
