@@ -165,7 +165,8 @@ describe('a claim that is marked by_construction', () => {
   it('has its reason in the text, HTML and JSON of a run, which it does not fail', async () => {
     const [page, json] = [join(scratch, 'marked.html'), join(scratch, 'marked.json')];
     const file = join(folder, 'tiny.yaml');
-    const run = await pgherd(['run', file, '--base-only', '--html', page, '--json', json]);
+    const outputs = ['--verbose', '--html', page, '--json', json];
+    const run = await pgherd(['run', file, '--base-only', ...outputs]);
     expect(run.status).toBe(0);
     expect(run.out).toMatch(/echo by construction: It is slow.*; no test: think is 20 ms/);
     expect(readFileSync(page, 'utf8')).toContain('(no test: one &lt;client&gt;)');
