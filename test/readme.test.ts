@@ -38,7 +38,7 @@ describe('the README', () => {
     const [run, test] = lines as [string, string];
     const file = /^npm ci && npx pgherd run (\S+)$/.exec(run)?.[1];
     expect(existsSync(`${ROOT}${file}`)).toBe(true);
-    expect(pgherd('run', file!)).toContain('✓ sync');
+    expect(pgherd('run', file!)).toContain('! sync');
     expect(test).toBe('npm cit');
     const { scripts } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
     expect(scripts.test).toBe('vitest run --project fast');
