@@ -25,7 +25,8 @@ differ by a factor of two.
 ## Commands
 
 Each command runs once, on all cores, from the start of Node and with an empty plan cache.
-\`capacity.yaml\` starts at 1,000 transactions per second, and \`whole-day.yaml\` is a day at that rate.
+\`capacity.yaml\` starts at 1,000 transactions per second, and \`whole-day.yaml\` is a day at
+that rate.
 
 ${markdownTable(await commands())}
 ## The simulator at full speed
@@ -39,8 +40,9 @@ ${markdownTable(totals)}
 ## Time to an answer, against pgbench
 
 PostgreSQL and pgherd answer the same question on this host: the mean latency of a pgbench script at
-a fixed rate, within 2% at 95% confidence. PostgreSQL's time is \`initdb\`, \`pgbench -i\` and the part
-of a pgbench run that the interval needed. pgherd's is the whole of \`pgherd run --precision 2%\`.
+a fixed rate, within 2% at 95% confidence. PostgreSQL's time is \`initdb\`, \`pgbench -i\` and the
+part of a pgbench run that the interval needed. pgherd's is the whole of
+\`pgherd run --precision 2%\`.
 "Over" means that the run ended before it reached the precision. Neither run includes a timed
 checkpoint, and only the real server's answer is free of model error.
 

@@ -25,8 +25,8 @@ where clients and servers shared the cores. Each experiment runs in two ways:
 
 An error is |simulated − measured| / measured; for ratios it is the difference in points. A point is
 within its tolerance if its error is below it, or below twice the spread of the measurement's
-repeats. \`npm run fidelity -- --only clients,lag\` prints every point; add \`--defaults\` for default
-settings, or \`--json FILE\` for the raw rows.
+repeats. \`npm run fidelity -- --only clients,lag\` prints every point; add \`--defaults\` for
+default settings, or \`--json FILE\` for the raw rows.
 `;
 
 const BASIS_NOTE = `*Not blind* means that the experiment's errors guided which mechanisms
