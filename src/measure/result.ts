@@ -185,7 +185,7 @@ export interface PeriodResult {
   from: number;
   until: number;
   /** Transactions that never finished. The latencies count them with their age at the end. */
-  unfinished: number;
+  unfinished: { read: number; write: number };
   /** Throughput, and the median and 99th percentile of read and of write latency. */
   metrics: { readonly [name: string]: number | null };
 }

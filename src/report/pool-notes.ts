@@ -28,12 +28,21 @@ export function poolLines(runs: readonly RunResult[], style: Style): string[] {
   );
 }
 
-function noteOn({ utilization, cpu, waiting, wait }: PoolLoad, metrics: Metrics): string | null {
+export function hasFullPool({ metrics }: RunResult): boolean {
+  return poolLoads(metrics).some(isFull);
+}
+
+function isFull({ utilization, waiting }: PoolLoad): boolean {
+  return utilization !== null && utilization >= SATURATED && waiting >= LEAST_WAITING;
+}
+
+function noteOn(pool: PoolLoad, metrics: Metrics): string | null {
+  const { cpu, waiting, wait } = pool;
   if (cpu >= SATURATED) {
     const busy = formatValue(cpu, 'fraction');
     return `its busiest process or thread uses ${busy} of one core; add processes or workers`;
   }
-  if (utilization === null || utilization < SATURATED || waiting < LEAST_WAITING) return null;
+  if (!isFull(pool)) return null;
   const served = wait === null ? '' : `, and those served waited ${formatValue(wait, 'seconds')}`;
   return (
     `the pool is full. On average ${formatValue(Math.round(waiting), 'count')} clients were ` +

@@ -202,8 +202,11 @@ function withWorstGroup(runs: readonly RunResult[], operation: 'read' | 'write',
 
 /** Whether the value would have been higher had the run lasted to the end of its outage. */
 function isLowerBound({ metrics, withUnfinished, periods }: RunResult, metric: string): boolean {
-  const { period } = periodOf(metric);
-  if (period) return unitOfFigure(metric) === 'seconds' && Boolean(periods?.[period]?.unfinished);
+  const { period, metric: own } = periodOf(metric);
+  if (period) {
+    const left = periods?.[period]?.unfinished[own.startsWith('latency.read') ? 'read' : 'write'];
+    return unitOfFigure(metric) === 'seconds' && Boolean(left);
+  }
   if (withUnfinished?.[metric] !== undefined) return true;
   const [, kind] = /^(?:latency|outage)\.(read|write)(?:\.p\d+)?$/.exec(metric) ?? [];
   return kind !== undefined && read(metrics).exceeds(`outage.${kind}.ongoing`);

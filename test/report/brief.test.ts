@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
 import { type Warning, warningFields } from '../../src/measure/warnings.ts';
+import { explanation } from '../../src/report/answer/cause.ts';
 import { timeSection } from '../../src/report/charts/over-time.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { renderJson } from '../../src/report/json.ts';
@@ -147,6 +148,42 @@ describe('a simulated run', () => {
     const result = simulated('faults: [{at: 8s, pause: pg1}]');
     expect(result.periods!.after).toBeNull();
     expect(brief(result)).toMatch(/during outage and catch-up +≥ 1[12]\.\d s/);
+  });
+
+  const variants = (text: string) => load(text).runs.map((each) => simulate(each) as RunResult);
+  const prose = (...runs: RunResult[]) => brief(...runs).replace(/\s+/g, ' ');
+
+  it('whose reads stop while its writes continue says so, and does not blame the writes', () => {
+    const [any, named] = variants(`
+duration: 20s
+postgresql: {synchronous_standby_names: 'ANY 1 (pg2, pg3)'}
+servers: {pg1: {}, pg2: {standby_of: pg1}, pg3: {standby_of: pg1}}
+workload:
+  clients:
+    app: {count: 4, rate: 10/s, run: simple-update, connect: pg1}
+    reader: {count: 2, rate: 10/s, run: select-only, connect: pg2}
+faults: [{at: 5s, power_off: pg2}]
+variants: {named: {set: {postgresql.synchronous_standby_names: pg2}}}`);
+    expect(prose(any, named)).toMatch(/rite downtime is .* in named only; read downtime is at/);
+    expect(explanation(any, false)).toContain('pg2 loses power');
+    expect(brief(any)).not.toContain('SyncRep');
+    expect(chartOf(any)).not.toContain(' ');
+    expect(brief(any)).not.toMatch(/≥ [\d.]+ ms/);
+  });
+
+  it('whose clients wait for a full pool says so in its answer', () => {
+    const runs = variants(`
+duration: 5s
+servers: {pg1: {}}
+pgbouncer: {main: {server: pg1, pool_mode: transaction, default_pool_size: 4}}
+workload: {clients: {app: {count: 12, rate: 40/s, connect: pgbouncer.main}}}
+variants: {session: {set: {pgbouncer.main.pool_mode: session}}}`);
+    expect(prose(...runs)).toMatch(/lients queue for a full pool in session\b/);
+  });
+
+  it('with two primaries is explained by the missing fencing', () => {
+    const result = simulated('faults: [{at: 8s, promote: pg2}]', {}, 5);
+    expect(explanation(result, false)).toContain('not fenced');
   });
 
   it('does not count a powered-off standby in the replay lag', () => {

@@ -59,7 +59,12 @@ export class AroundOutage {
     const usualWait = Math.max(0, ...slices.slice(0, first).map((each) => each.longestWait));
     const lastServed = slices.findLastIndex(({ firstArrival }) => firstArrival < until);
     let next = Math.max(this.indexOf(until), lastServed) + 1;
-    while (next < end && slices[next]!.longestWait > TIMES_USUAL_WAIT * usualWait) next++;
+    for (let i = next; i < end; i++) {
+      const { read, write, longestWait } = slices[i]!;
+      if (read.count + write.count === 0) continue; // says nothing about the backlog
+      if (longestWait <= TIMES_USUAL_WAIT * usualWait) break;
+      next = i + 1;
+    }
     return {
       before: first > 0 ? this.period(0, Math.min(first, this.firstFault)) : null,
       during: this.period(first, next, next < end ? until : this.run.clock.now),
@@ -80,9 +85,12 @@ export class AroundOutage {
       write.merge(slice.write);
     }
     const acknowledged = read.count + write.count;
+    const unfinished = { read: 0, write: 0 };
     this.inFlight.forEach((_, transaction, since) => {
       if (since >= arrivedBy) return;
-      (transactions[transaction]!.writes ? write : read).record(clock.now - since);
+      const { writes } = transactions[transaction]!;
+      unfinished[writes ? 'write' : 'read']++;
+      (writes ? write : read).record(clock.now - since);
     });
     const from = toSeconds(this.start + first * this.step);
     const until = toSeconds(Math.min(clock.now, this.start + next * this.step));
@@ -94,6 +102,6 @@ export class AroundOutage {
       'latency.write.p50': writes.p50,
       'latency.write.p99': writes.p99,
     };
-    return { from, until, unfinished: read.count + write.count - acknowledged, metrics };
+    return { from, until, unfinished, metrics };
   }
 }

@@ -34,7 +34,7 @@ export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]):
         ? 'Latency covers only the transactions that succeeded'
         : `${unfinished} unfinished ${unfinished === 1 ? 'transaction is' : 'transactions are'} ` +
           'missing from the latency metrics';
-    const cause = outage ?? symptom(metrics, own);
+    const cause = outage ?? symptom(metrics, own, kind);
     const text =
       `${whose} were still down at the end of the run, after ${formatFixedSeconds(seconds, 1)}: ` +
       `${cause}. ${left}, and the downtime is a lower bound`;
@@ -70,9 +70,11 @@ function outageCause(outages: readonly Outage[], kind: string): string | null {
 }
 
 /** Names the commonest error and the main wait, when no server change explains an outage. */
-function symptom(metrics: Metrics, clients: Reading): string {
+function symptom(metrics: Metrics, clients: Reading, kind: string): string {
   const [commonest] = clients.ranked('errors.<sqlstate>');
-  const [wait] = busyShares(metrics);
+  const [main] = busyShares(metrics);
+  // Reads never wait for a synchronous standby.
+  const wait = kind === 'read' && main?.event === 'IPC.SyncRep' ? undefined : main;
   const pool = poolLoads(metrics).find(({ name }) => read(metrics, name).exceeds('waiting.end'));
   const facts = [
     ...(commonest ? [`the commonest error was ${conditionText(commonest.subject)}`] : []),

@@ -4,6 +4,7 @@ import { DERIVED, inPeriod, KEY_FIGURES, labelAlone, periodOf, unitOfFigure } fr
 import { showsHarm } from '../harm.ts';
 import { type Content, html, Markup } from '../html/markup.ts';
 import { joined, named } from '../html/prose.ts';
+import { hasFullPool } from '../pool-notes.ts';
 import type { Column, ResultTable } from '../result-table.ts';
 import { backlogNotes } from '../terminal/backlog.ts';
 import { formatValue } from '../units.ts';
@@ -27,7 +28,7 @@ const SPLIT_BRAIN: Topic = {
   verb: 'lasts',
   ratio: 1.2,
 };
-/** The first of these that occurs stands for the downtime. */
+/** Each is stated if it harms a variant that those before it do not. */
 const DOWNTIMES: readonly Topic[] = [
   { metric: DERIVED.writeDowntime, noun: 'the worst write downtime of a client group', ratio: 1.2 },
   { metric: 'outage.write', noun: 'write downtime', ratio: 1.2 },
@@ -66,7 +67,12 @@ export function findings(table: ResultTable, names: readonly string[], noun: str
   const stated = (some: readonly Spread[]) =>
     some.length === 0 ? [] : [clausesOf(some, columns, names, noun)];
   const harms = harmSpreads(table);
-  const harm = [...loss(columns, names), ...overload(columns, names), ...stated(harms)];
+  const harm = [
+    ...loss(columns, names),
+    ...overload(columns, names),
+    ...fullPools(columns, names),
+    ...stated(harms),
+  ];
   const isExplained =
     harms.some(({ differs }) => differs) || columns.some((each) => each.value(LOST));
   const speed = stated(speedSpreads(table, harm.length > 0 ? 1 : 2, isExplained));
@@ -106,13 +112,22 @@ function overload(columns: readonly Column[], names: readonly string[]): Markup[
   ];
 }
 
+/** Names the variants with a full pool, whose waiting clients a latency check may never count. */
+function fullPools(columns: readonly Column[], names: readonly string[]): Markup[] {
+  const full = names.filter((_, i) => columns[i]!.runs.some(hasFullPool));
+  if (full.length === 0) return [];
+  return [html`clients queue for a full pool${columns.length > 1 ? html` in ${named(full)}` : ''}`];
+}
+
 /** Returns split brain and downtime whenever they occur, and lesser harm if there is space. */
 function harmSpreads({ columns, figures }: ResultTable): Spread[] {
   const spreads = (topics: readonly Topic[]) => topics.flatMap((each) => spreadOf(each, columns));
   const occurs = ({ metric }: Topic) =>
     figures.some((each) => each.metric === metric) &&
     columns.some(({ runs }) => showsHarm(metric, runs));
-  const grave = spreads([SPLIT_BRAIN, ...DOWNTIMES.filter(occurs).slice(0, 1)]);
+  const occurring = DOWNTIMES.filter(occurs);
+  const firsts = columns.map(({ runs }) => occurring.find(({ metric }) => showsHarm(metric, runs)));
+  const grave = spreads([SPLIT_BRAIN, ...occurring.filter((each) => firsts.includes(each))]);
   const areErrorsExplained =
     grave.length > 0 ||
     columns.every((each) => each.value('errors') === each.value(DERIVED.conflicts));
@@ -122,7 +137,7 @@ function harmSpreads({ columns, figures }: ResultTable): Spread[] {
     .filter(({ metric }) => metric !== 'errors' || !areErrorsExplained)
     .filter((each) => grave.length === 0 || isAsked(each))
     .sort((a, b) => Number(b.differs) - Number(a.differs));
-  return [...grave, ...lesser].slice(0, 2);
+  return [...grave, ...lesser].slice(0, Math.max(2, grave.length));
 }
 
 /**
@@ -233,7 +248,7 @@ function clausesOf(
 
 /** States harm that only some variants have: `split brain lasts 3 s to 9 s in a and b only`. */
 function harmedOnly(
-  { metric, high }: Spread,
+  { metric, high, ratio }: Spread,
   columns: readonly Column[],
   names: readonly string[],
   stated: (value: string) => Markup,
@@ -242,8 +257,11 @@ function harmedOnly(
   const low = harmed.reduce((a, b) => (b.value(metric)! < a.value(metric)! ? b : a));
   const range = [...new Set([valueText(low, metric), valueText(high, metric)])].join(' to ');
   const own = names.filter((_, i) => harmed.includes(columns[i]!));
-  if (own.length > 3) return html`${stated(range)} in ${own.length} of the ${names.length} runs`;
-  return html`${stated(range)} in ${named(own)} only`;
+  const where =
+    own.length > 3 ? `${own.length} of the ${names.length} runs` : html`${named(own)} only`;
+  const isUneven = high.value(metric)! >= ratio * low.value(metric)!;
+  const worst = isUneven ? html` (longest in ${named([names[columns.indexOf(high)]!])})` : null;
+  return html`${stated(range)} in ${where}${worst}`;
 }
 
 function valueText(column: Column, metric: string): string {

@@ -1,5 +1,5 @@
 import { formatCount, formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
-import { downtimesOf } from '../../measure/outages/downtime.ts';
+import { downtimeOf, downtimesOf } from '../../measure/outages/downtime.ts';
 import { read } from '../../measure/reading.ts';
 import type { RunEvent, RunResult } from '../../measure/result.ts';
 import { verdictName } from '../claims.ts';
@@ -59,7 +59,8 @@ export function throughputPlot(runs: readonly RunResult[], style: Style): string
 
 /**
  * Returns for each point of the throughput whether it lies in downtime. A run records only its
- * longest gap, so other gaps count if they are too long to be chance.
+ * longest gap, so other gaps count if they are too long to be chance. So do all gaps while some
+ * clients are still served.
  */
 function downPoints(run: RunResult): boolean[] {
   const downtimes = downtimesOf(run);
@@ -67,13 +68,23 @@ function downPoints(run: RunResult): boolean[] {
   const { t, v } = run.series[THROUGHPUT]!;
   const step = run.cost.simulatedSeconds / t.length;
   const perPoint = read(run.metrics).amount(THROUGHPUT) * step;
+  const total = stopsAllClients(run) ? downtimes : [];
   return t.map((at, i) => {
-    if (downtimes.some(({ from, until }) => from < at + step && at < until)) return true;
+    if (total.some(({ from, until }) => from < at + step && at < until)) return true;
     if (v[i] !== 0 || run.series[OFFERED]?.v[i] === 0) return false;
     let [first, last] = [i, i];
     while (v[first - 1] === 0) first--;
     while (v[last + 1] === 0) last++;
     return (last - first + 1) * perPoint >= MISSING_IN_A_GAP;
+  });
+}
+
+/** Whether all reads and all writes stopped for at least half of their worst group's downtime. */
+function stopsAllClients(run: RunResult): boolean {
+  return (['read', 'write'] as const).every((operation) => {
+    const gap = read(run.metrics).value(`outage.${operation}`);
+    const worst = downtimeOf(run, operation);
+    return !gap || (worst !== null && 2 * gap >= worst.until - worst.from);
   });
 }
 
