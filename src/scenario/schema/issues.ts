@@ -24,8 +24,8 @@ function findings(issue: z.core.$ZodIssue, base: Path): Finding[] {
   }
 }
 
-/** The most names to list when there is no close match. */
-const MOST_LISTED = 60;
+/** The most names to list when there is no close match. All top-level keys must fit. */
+const MOST_LISTED = 70;
 
 function unknownKey(path: Path, key: string, message: string): Finding {
   const { why, shown, candidates } = splitCandidates(message);
