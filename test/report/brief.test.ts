@@ -167,6 +167,7 @@ variants: {named: {set: {postgresql.synchronous_standby_names: pg2}}}`);
     expect(prose(any, named)).toMatch(/rite downtime is .* in named only; read downtime is at/);
     expect(explanation(any, false)).toContain('pg2 loses power');
     expect(brief(any)).not.toContain('SyncRep');
+    expect(any.warnings.join()).toContain('prefer-standby');
     expect(chartOf(any)).not.toContain(' ');
     expect(brief(any)).not.toMatch(/≥ [\d.]+ ms/);
   });

@@ -47,7 +47,7 @@ function mayWrite(transaction: TransactionSpec | undefined): boolean {
 export function wayBack(scenario: Scenario, group: string): Cause {
   const clients = scenario.workload.clients.get(group)!;
   const causes = [
-    routingCause(scenario, [clients]) ?? whereTheyLook(clients),
+    routingCause(scenario, [clients]) ?? whereTheyLook(scenario, clients),
     reconnectCause(scenario, [clients]),
     ...misledCauses(scenario, clients),
   ];
@@ -57,8 +57,8 @@ export function wayBack(scenario: Scenario, group: string): Cause {
   };
 }
 
-function whereTheyLook(group: ClientGroup): Cause {
-  if (group.connect.kind === 'server') return knownByName([group]);
+function whereTheyLook(scenario: Scenario, group: ClientGroup): Cause {
+  if (group.connect.kind === 'server') return knownByName(scenario, [group]);
   return {
     why: 'the clients look for a primary among the servers that they can reach',
     instead: [],
@@ -144,11 +144,16 @@ export function pinnedClientCause(scenario: Scenario, leader: string): Cause | n
   const pinned = writersOf(scenario).filter(
     ({ connect }) => connect.kind === 'server' && connect.server !== leader,
   );
-  return pinned.length === 0 ? null : knownByName(pinned);
+  return pinned.length === 0 ? null : knownByName(scenario, pinned);
 }
 
-function knownByName(groups: readonly ClientGroup[]): Cause {
-  const all = '{hosts: all, target_session_attrs: read-write, tcp_user_timeout: 3s}';
+function knownByName(scenario: Scenario, groups: readonly ClientGroup[]): Cause {
+  const all = (group: ClientGroup): string => {
+    const { connect } = group;
+    const standby = connect.kind === 'server' && scenario.servers.get(connect.server)?.standbyOf;
+    const role = standby && !writersOf(scenario).includes(group) ? 'prefer-standby' : 'read-write';
+    return `{hosts: all, target_session_attrs: ${role}, tcp_user_timeout: 3s}`;
+  };
   const known = groups.flatMap(({ name, connect }) =>
     connect.kind === 'server'
       ? [`clients ${name} are configured to connect only to ${connect.server}`]
@@ -156,7 +161,7 @@ function knownByName(groups: readonly ClientGroup[]): Cause {
   );
   return {
     why: known.join(', '),
-    instead: [groups.map(({ name }) => `workload.clients.${name}.connect=${all}`)],
+    instead: [groups.map((group) => `workload.clients.${group.name}.connect=${all(group)}`)],
   };
 }
 
@@ -213,7 +218,9 @@ export function deadConnectionCause(scenario: Scenario, group: ClientGroup): Cau
     return { why, instead: [kept.instead[0] ?? [timeout]] };
   }
   const { instead } =
-    group.connect.kind === 'server' ? knownByName([group]) : silenceCause(scenario, [group]);
+    group.connect.kind === 'server'
+      ? knownByName(scenario, [group])
+      : silenceCause(scenario, [group]);
   const why = 'without tcp_user_timeout or socket_timeout, they wait until TCP gives up';
   return { why, instead: [[...(instead[0] ?? []), timeout]] };
 }
