@@ -40,7 +40,9 @@ test('the contents link to every page of the manual', () => {
   expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
 });
 
-const SOURCES = ['CONTRIBUTING.md', ...pathsUnder('src', 'test', 'bench', 'scenarios')];
+const SOURCES = ['CONTRIBUTING.md', ...pathsUnder('src', 'test', 'bench', 'scenarios')].filter(
+  (path) => !path.includes('/node_modules/'),
+);
 
 test('links beside the source lead to existing files and headings', () => {
   const pages = SOURCES.filter((path) => path.endsWith('.md'));
