@@ -2,7 +2,12 @@
 import type { Endpoint } from '../hardware/tcp.ts';
 import type { Nanoseconds } from '../kernel/index.ts';
 import type { Batch } from '../postgres/protocol/batch.ts';
-import type { Startup, Statement, WireMessage } from '../postgres/protocol/statement.ts';
+import type {
+  ErrorResponse,
+  Startup,
+  Statement,
+  WireMessage,
+} from '../postgres/protocol/statement.ts';
 import type { Serving } from '../routing/libpq.ts';
 import type { Pool } from './pool.ts';
 
@@ -54,6 +59,8 @@ export class ServerConnection {
   repliedAt: Nanoseconds;
   /** The client's request that awaits its reply. */
   request: Request | null = null;
+  /** The error about a prepared statement's name that replaces the reply; otherwise null. */
+  dueError: ErrorResponse | null = null;
   inBlock = false;
   /** The connection leads to an outdated address and is closed when it is next released. */
   isOutdated = false;

@@ -135,10 +135,10 @@ export class Pool {
 
   /** Handles a server's reply to a client's request or to the pooler's own query. */
   replied(server: ServerConnection, reply: Complete | ErrorResponse, bytes: number): void {
-    const { client, request } = server;
+    const { client, request, dueError } = server;
     const { mode, errors } = this.settings;
     server.repliedAt = this.sim.now;
-    server.request = null;
+    server.request = server.dueError = null;
     if (reply.type === 'error' && reply.fatal) {
       client?.endpoint.send(reply, bytes);
       this.close(server, errors.serverCrashed);
@@ -148,13 +148,14 @@ export class Pool {
       if (wasRollback) this.release(server);
       else this.makeIdle(server);
     } else {
-      server.inBlock = statusOf(reply) !== 'idle';
+      const answer = dueError ?? reply;
+      server.inBlock = statusOf(answer) !== 'idle';
       if (server.inBlock && mode === 'statement') this.close(server, errors.blockInStatementMode);
       else {
-        if (request !== null && reply.type === 'complete') {
+        if (request !== null && answer.type === 'complete') {
           recordSessionState(client, server, request);
         }
-        client.endpoint.send(reply, bytes);
+        client.endpoint.send(answer, bytes);
         this.releaseIfDone(client, server);
       }
     }
@@ -382,12 +383,13 @@ export class Pool {
   private forward(client: ClientConnection, server: ServerConnection, request: Request): void {
     if (!server.inBlock) client.transactionAt = client.requestedAt;
     const sent = prepare(client, server, request, this.settings, this.statistics);
+    server.request = request;
     if (sent.type === 'error') {
-      client.endpoint.send(sent, RESULT_BYTES);
-      this.releaseIfDone(client, server);
+      // The server raises this error, so the connection is busy for a round trip.
+      server.dueError = sent;
+      server.endpoint!.send(ownStatement('set'), STATEMENT_BYTES);
       return;
     }
-    server.request = request;
     const statements = sent.type === 'batch' ? sent.segments.flat().length : 1;
     server.endpoint!.send(sent, statements * STATEMENT_BYTES);
   }

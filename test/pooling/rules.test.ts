@@ -201,6 +201,19 @@ describe('Odyssey’s prepared statements', () => {
   });
 });
 
+describe('a prepared statement that is missing on a server connection', () => {
+  test.each([1, 2, 3, 4, 5])('keeps it busy, so others take their turn (seed %i)', (seed) => {
+    const { metric } = run({
+      pooler: { version: '1.18', default_pool_size: 5 },
+      groups: [{ count: 50, protocol: 'prepared', think: { mean: '20ms' } }],
+      script: 'SELECT 1;',
+      rest: { seed, duration: '2s', warmup: '1s' },
+    });
+    expect(metric('outage.read')).toBeLessThan(0.5);
+    expect(metric('throughput.tps')).toBeGreaterThan(0);
+  });
+});
+
 describe('SQLAlchemy in front of a pooler that closes idle clients', () => {
   const metricsOf = (client_idle_timeout: number, pool: object, load: object) =>
     run({
