@@ -4,19 +4,18 @@ import type { CapacityReport, VariantCapacity } from '../../studies/capacity/res
 import { capacityCharts } from '../charts/sections.ts';
 import { type Document, renderDocument, warningSection } from '../html/document.ts';
 import { html, type Markup } from '../html/markup.ts';
-import { named } from '../html/prose.ts';
 import type { Assets } from '../html/shell.ts';
 import { table, tabs, variantsLeftOut } from '../html/tables-and-tabs.ts';
-import { matchNotes, NO_MATCH } from '../match.ts';
+import { matchNotes } from '../match.ts';
 import { pointNames } from '../terminal/tables.ts';
 import {
   answerOf,
+  comparisonOf,
   criterionOf,
   meetsSloToday,
   notesOf,
   probeRows,
   summaryRows,
-  tps,
   warningsOf,
 } from './wording.ts';
 
@@ -36,7 +35,7 @@ export function renderCapacityHtml(
   const document: Document = {
     title: `Capacity of ${scenario}`,
     facts: `seed ${variants[0]!.seed}`,
-    answer: variants.length === 1 ? answerOf(variants[0]!) : comparison(variants, names),
+    answer: variants.length === 1 ? answerOf(variants[0]!) : comparisonOf(variants, names),
     caveat: [...matchNotes(variants), criterionOf(variants)].join(' '),
     standing: variants.every(meetsSloToday) ? passed : 'failed',
     sections: [
@@ -50,28 +49,6 @@ export function renderCapacityHtml(
     version,
   };
   return renderDocument(document, assets);
-}
-
-/** Names the variants with the highest and the lowest capacity, and those that fail today. */
-function comparison(variants: readonly VariantCapacity[], names: readonly string[]): Markup {
-  if (variants.some(isPoorMatch))
-    return html`${NO_MATCH}, so the capacity is unknown. The figures below are unreliable.`;
-  const loads = variants.map(({ capacity }) => capacity?.load ?? 0);
-  const [most, least] = [Math.max(...loads), Math.min(...loads)];
-  if (most === 0) return html`No load passes in any variant.`;
-  const end = (load: number) => {
-    const bound = variants[loads.indexOf(load)]!.outcome === 'at least' ? 'at least ' : '';
-    const having = names.filter((_, i) => loads[i] === load);
-    return html`${load === 0 ? 'zero' : bound + tps(load)} in ${named(having)}`;
-  };
-  const range =
-    most === least ? html`is ${end(most)}` : html`ranges from ${end(least)} to ${end(most)}`;
-  const short = names.filter((_, i) => !meetsSloToday(variants[i]!));
-  const today =
-    short.length === 0
-      ? "Every variant handles today's load."
-      : html`${named(short)} ${short.length === 1 ? 'fails' : 'fail'} at today's load.`;
-  return html`Capacity ${range}. ${today}`;
 }
 
 function loads(variants: readonly VariantCapacity[], names: readonly string[]): Markup {

@@ -4,6 +4,7 @@ import { formatNumber, formatSeconds } from '../../kernel/format.ts';
 import { isPoorMatch } from '../../measure/match.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
+import { plainText } from '../html/markup.ts';
 import { matchLines } from '../match.ts';
 import { descriptionOf } from '../names.ts';
 import { type NamedRow, namedLines } from '../reference/summary.ts';
@@ -15,6 +16,7 @@ import { axesOf, curveOf } from './curve.ts';
 import {
   beyondOf,
   caveatsOf,
+  comparisonOf,
   criterionOf,
   headlineOf,
   meetsSloToday,
@@ -56,13 +58,14 @@ export function renderCapacityText(
     .map((run, i): NamedRow => [names[i]!, descriptionOf(run, run)])
     .filter(([, title]) => title !== '');
   const first = variants[0]!;
-  const subject =
-    variants.length > 1 || names[0] !== 'base' ? `${scenario}, ${names[0]}` : scenario;
+  const answer =
+    variants.length > 1
+      ? `${scenario}: ${plainText(comparisonOf(variants, names))}`
+      : `${scenario}${names[0] === 'base' ? '' : `, ${names[0]}`}: ${headlineOf(first)}`;
+  const isGood = variants.every((each) => meetsSloToday(each) && !isPoorMatch(each));
   const beyond = beyondOf(first);
   const sections = [
-    wrap(`${subject}: ${headlineOf(first)}`, style.width).map((line) =>
-      meetsSloToday(first) && !isPoorMatch(first) ? style.strong(line) : style.bad(line),
-    ),
+    wrap(answer, style.width).map((line) => (isGood ? style.strong(line) : style.bad(line))),
     summary(variants, names, style),
     namedLines(titles, style, true),
     [

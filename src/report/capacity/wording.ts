@@ -7,6 +7,8 @@ import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import { closeCapacities } from '../../studies/capacity/range.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
+import { html, type Markup } from '../html/markup.ts';
+import { named } from '../html/prose.ts';
 import { NO_MATCH } from '../match.ts';
 import { closeCallNotes, figureNotes } from '../ranges.ts';
 import { formatValue } from '../units.ts';
@@ -46,6 +48,28 @@ export function headlineOf(found: VariantCapacity): string {
     `${NO_MATCH}, so the capacity is unknown. The model ${figure}${today}, ` +
     'but that is unreliable.'
   );
+}
+
+/** Names the variants with the highest and the lowest capacity, and those that fail today. */
+export function comparisonOf(variants: Variants, names: readonly string[]): Markup {
+  if (variants.some(isPoorMatch))
+    return html`${NO_MATCH}, so the capacity is unknown. The figures below are unreliable.`;
+  const loads = variants.map(({ capacity }) => capacity?.load ?? 0);
+  const [most, least] = [Math.max(...loads), Math.min(...loads)];
+  if (most === 0) return html`No load passes in any variant.`;
+  const end = (load: number) => {
+    const bound = variants[loads.indexOf(load)]!.outcome === 'at least' ? 'at least ' : '';
+    const having = names.filter((_, i) => loads[i] === load);
+    return html`${load === 0 ? 'zero' : bound + tps(load)} in ${named(having)}`;
+  };
+  const range =
+    most === least ? html`is ${end(most)}` : html`ranges from ${end(least)} to ${end(most)}`;
+  const short = names.filter((_, i) => !meetsSloToday(variants[i]!));
+  const today =
+    short.length === 0
+      ? "Every variant handles today's load."
+      : html`${named(short)} ${short.length === 1 ? 'fails' : 'fail'} at today's load.`;
+  return html`Capacity ${range}. ${today}`;
 }
 
 function rangeText({ low, high }: NonNullable<VariantCapacity['range']>): string {
