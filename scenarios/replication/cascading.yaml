@@ -47,6 +47,8 @@ variants:
     set: {servers.left.standby_of: main, servers.right.standby_of: main}
     expect:
       - servers.main.replication.senders == 3
+      - storage.bytes_per_commit > 2.9 * base.storage.bytes_per_commit
+      - storage.bytes_per_commit < 3.1 * base.storage.bytes_per_commit
       - servers.left.replication.flush_lag.max < servers.middle.replication.flush_lag.max + 0.3ms
   middle-lost:
     title: The intermediate standby loses power

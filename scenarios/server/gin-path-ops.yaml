@@ -57,7 +57,11 @@ base:
 variants:
   path-ops:
     title: jsonb_path_ops
-    expect: [latency.write.p50 < base.latency.write.p50]
+    expect:
+      - latency.write.p50 < base.latency.write.p50
+      - >-
+        servers.main.tables.products.index_bytes.min >
+        0.5 * base.servers.main.tables.products.index_bytes.min
     set:
       workload.schema: &path-ops |
         CREATE TABLE products (id bigserial PRIMARY KEY, doc jsonb NOT NULL);

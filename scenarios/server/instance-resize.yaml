@@ -3,9 +3,8 @@ title: An in-place resize costs fifteen minutes of downtime; with a standby it c
 lesson: |
   A single-instance managed database is down while its host is replaced by a larger one, here for
   fifteen minutes. With a standby, the standby is resized first, without affecting clients. Then the
-  two switch roles, and the former primary is resized as the new standby. This needs a second host,
-  costs twice as much and takes thirty minutes, but clients see only one switchover that takes
-  seconds.
+  two switch roles, and the former primary is resized as the new standby. This needs a second host
+  and takes thirty minutes, but clients see only one switchover that takes seconds.
 
   The standby is asynchronous, yet a clean switchover loses nothing, because the primary stops only
   when the standby has all of its WAL.
