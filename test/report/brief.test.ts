@@ -47,6 +47,15 @@ describe('the short report', () => {
     expect(renderHtml(reportOf(expected))).toContain('class="answer harmed"');
   });
 
+  it('names the variant with the longest downtime, if the harmed ones differ', () => {
+    const down = (variant: string, seconds: number) =>
+      run({ variant, metrics: { 'outage.write': seconds } });
+    const answer = (longest: number) =>
+      brief(down('base', 0), down('a', 10), down('b', longest)).replace(/\s+/g, ' ');
+    expect(answer(40)).toContain('10 s to 40 s in a and b only (longest in b)');
+    expect(answer(11)).not.toContain('longest');
+  });
+
   it('does not take one cancelled report for downtime', () => {
     const metrics = {
       errors: 1,
@@ -142,6 +151,26 @@ describe('a simulated run', () => {
     const text = brief(pause('5s'), { ...pause('800ms'), variant: 'short' });
     expect(text).toMatch(/write p99, normal running +(\d\.\d+ ms) +\1\n/);
     expect(text).toMatch(/write p99, whole run +[\d.]+ s +\d{3} ms/);
+  });
+
+  it('shows a short pause as downtime, but not an ordinary gap after a fault', () => {
+    const paused = simulated('faults: [{at: 8s, pause: pg1, for: 5s}]');
+    const short = { ...simulated('faults: [{at: 8s, pause: pg1, for: 600ms}]'), variant: 'short' };
+    const standby = { ...simulated('faults: [{at: 8s, crash: pg2}]'), variant: 'standby' };
+    expect(standby.metrics['outage.write']).toBeGreaterThan(0);
+    expect(brief(paused, short, standby)).toMatch(/write downtime.* [45][.\d]* s +\d{3} ms +0 s\n/);
+  });
+
+  it('counts the catch-up to the outage until the queue is gone', () => {
+    const queued: number[] = [];
+    const onBuilt = ({ observed }) =>
+      observed.workload.acknowledged.observe((at, _, __, latency) => {
+        if (latency > 0.5e9) queued.push(at / 1e9);
+      });
+    const { periods } = simulated('faults: [{at: 4s, pause: pg1, for: 4s}]', { onBuilt }, 300);
+    expect(queued.at(-1)).toBeGreaterThan(9);
+    expect(periods!.during!.until).toBeGreaterThanOrEqual(queued.at(-1)!);
+    expect(periods!.after!.metrics['latency.write.p99']).toBeLessThan(0.1);
   });
 
   it('that never recovers gives the age of its waiting requests as a lower bound', () => {

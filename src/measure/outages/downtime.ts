@@ -5,7 +5,9 @@ import type { Outage, RunResult } from '../result.ts';
 
 /** Without a fault or an error, a gap is downtime from this many seconds on. */
 const SHORTEST_STALL = 1;
-/** It must also last this many median service times, or it is just a slow transaction. */
+/** With a fault, a shorter gap is still shown from this many seconds on. */
+const SHORTEST_PAUSE = 0.1;
+/** A gap under this many median service times is just a slow transaction. */
 const TIMES_USUAL = 3;
 /** A group's downtime is shown if it is this many times that of all clients. */
 const CLEARLY_LONGER = 1.05;
@@ -17,26 +19,36 @@ export function isDisrupted({ events, outages }: RunResult): boolean {
 
 /** Returns 0 for `outage.read` and `outage.write` where they are only an ordinary gap. */
 export function withoutOrdinaryGaps(run: RunResult): Record<string, number> {
-  if (isDisrupted(run)) return {};
-  const gaps = ['outage.read', 'outage.write'].filter((name) => isOrdinaryGap(run.metrics, name));
-  return Object.fromEntries(gaps.map((name) => [name, 0]));
+  const isOrdinary = (operation: 'read' | 'write') => {
+    const name = `outage.${operation}`;
+    if (!isDisrupted(run)) return isOrdinaryGap(run.metrics, name);
+    return isOrdinaryGap(run.metrics, name, SHORTEST_PAUSE) && downtimeOf(run, operation) === null;
+  };
+  const gaps = (['read', 'write'] as const).filter(isOrdinary);
+  return Object.fromEntries(gaps.map((operation) => [`outage.${operation}`, 0]));
 }
 
-function isOrdinaryGap(metrics: Metrics, name: string): boolean {
+function isOrdinaryGap(metrics: Metrics, name: string, shortest = SHORTEST_STALL): boolean {
   const all = read(metrics);
   const gap = all.value(name);
   if (!gap || all.exceeds(`${name}.ongoing`)) return false;
-  if (gap < SHORTEST_STALL) return true;
+  if (gap < shortest) return true;
   if (all.exceeds('errors')) return false;
   const ofGroups = all.all(`clients.<clients>.${name}`);
-  return ofGroups.length > 0 && ofGroups.every((each) => isSlowTransaction(metrics, each));
+  return (
+    ofGroups.length > 0 && ofGroups.every((each) => isSlowTransaction(metrics, each, shortest))
+  );
 }
 
-function isSlowTransaction(metrics: Metrics, { name, subject, value }: Match): boolean {
+function isSlowTransaction(
+  metrics: Metrics,
+  { name, subject, value }: Match,
+  shortest = SHORTEST_STALL,
+): boolean {
   const usual = `clients.${subject}.latency.service.p50`;
   const fastest = `clients.${subject}.latency.${name.split('.').at(-1)}.min`;
   return (
-    value < SHORTEST_STALL ||
+    value < shortest ||
     [usual, fastest].some((each) => read(metrics).exceeds(each, value / TIMES_USUAL))
   );
 }
