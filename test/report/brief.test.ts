@@ -56,6 +56,28 @@ describe('the short report', () => {
     expect(answer(11)).not.toContain('longest');
   });
 
+  it('names every variant with errors', () => {
+    const runs = [0, 30, 90].map((errors, i) => run({ variant: `v${i}`, metrics: { errors } }));
+    expect(brief(...runs).replace(/\s+/g, ' ')).toContain(
+      '30 to 90 client errors in v1 and v2 only (most in v2)',
+    );
+  });
+
+  it('does not present a lower rate of arrivals as lower throughput', () => {
+    const serving = (variant: string, tps: number, offered: number) =>
+      run({
+        variant,
+        metrics: {
+          'throughput.tps': tps,
+          'clients.a.throughput.tps': tps,
+          'clients.a.offered.tps': offered,
+        },
+      });
+    const answer = (offered: number) => brief(serving('base', 200, 200), serving('b', 20, offered));
+    expect(answer(20)).toContain('The offered load is 200/s in base but 20/s in b');
+    expect(answer(200)).toContain('Throughput is 200/s in base but 20/s in b');
+  });
+
   it('does not take one cancelled report for downtime', () => {
     const metrics = {
       errors: 1,

@@ -1,4 +1,6 @@
 /** Picks the figures that matter from the results table, and states them in two sentences. */
+import { type Match, read } from '../../measure/reading.ts';
+import type { RunResult } from '../../measure/result.ts';
 import { pairedDifference } from '../../measure/statistics/estimates.ts';
 import { DERIVED, inPeriod, KEY_FIGURES, labelAlone, periodOf, unitOfFigure } from '../figures.ts';
 import { showsHarm } from '../harm.ts';
@@ -42,6 +44,8 @@ const LESSER_HARMS: readonly Topic[] = [
   { metric: 'errors', noun: 'client error', isCount: true, ratio: 1.2 },
 ];
 const THROUGHPUT: Topic = { metric: 'throughput.tps', noun: 'throughput', ratio: 1.1 };
+/** Throughput that only repeats the scenario's rates. */
+const LOAD: Topic = { ...THROUGHPUT, noun: 'the offered load' };
 const LATENCIES: readonly Topic[] = [
   { metric: 'latency.write.p99', noun: 'write latency (p99)', ratio: 1.25 },
   { metric: 'latency.read.p99', noun: 'read latency (p99)', ratio: 1.25 },
@@ -52,6 +56,8 @@ const LAG: Topic = { metric: DERIVED.lag, noun: 'max replay lag', ratio: 2 };
 const COST: Topic = { metric: 'cost.monthly', noun: 'the monthly cost', ratio: 1.02 };
 /** A replay lag below this many seconds is not worth a mention. */
 const LONG_LAG = 1;
+/** The share of its arrivals from which a client group counts as served. */
+const SERVED = 0.97;
 
 /** A topic's lowest and highest value among the variants that have one. */
 interface Spread extends Topic {
@@ -178,7 +184,7 @@ function speedSpreads(
   );
   const isLatency = ({ metric }: Topic) => metric.includes('latency');
   const speed = [
-    ...widest([THROUGHPUT]),
+    ...widest([columns.every(({ runs }) => runs.every(servesItsLoad)) ? LOAD : THROUGHPUT]),
     ...widest([...LATENCIES, ...(hasOutage ? [] : asked.filter(isLatency))]),
     ...widest(hasOutage ? [] : [LAG]).filter(({ high }) => high.value(LAG.metric)! >= LONG_LAG),
     ...widest(isExplained ? [] : asked.filter((each) => !isLatency(each))),
@@ -187,6 +193,14 @@ function speedSpreads(
   const differences = [...speed.slice(0, cost.length > 0 ? 1 : most), ...cost];
   if (differences.length > 0) return differences;
   return [...spreads([THROUGHPUT]), ...spreads(LATENCIES).slice(0, 1), ...spreads([COST])];
+}
+
+/** Whether every client group has a fixed rate, and nearly all of its arrivals succeed. */
+function servesItsLoad({ metrics }: RunResult): boolean {
+  const groups = read(metrics).all('clients.<clients>.throughput.tps');
+  const isServed = ({ subject, value }: Match) =>
+    value >= SERVED * (read(metrics).value(`clients.${subject}.offered.tps`) ?? Infinity);
+  return groups.length > 0 && groups.every(isServed);
 }
 
 /** Returns nothing if the topic is zero or unknown in every variant. */
@@ -230,8 +244,12 @@ function clausesOf(
         2,
       );
     const other = isCount && low.value(metric) === 0 ? 'none' : least;
-    if (showsHarm(metric, high.runs) && !showsHarm(metric, low.runs))
-      return harmedOnly(spread, columns, names, stated);
+    const harmed = columns.filter((each) =>
+      isCount ? each.value(metric) : showsHarm(metric, each.runs),
+    );
+    const isPartial = harmed.includes(high) && !harmed.includes(low);
+    if (isPartial && (!isCount || harmed.length > 1))
+      return harmedOnly(spread, harmed, columns, names, stated);
     if (differs) return html`${stated(most)} in ${having(high)} but ${other} in ${having(low)}`;
     const range = least === most ? most : `${least} to ${most}`;
     const isAlone = low === high && columns.length > 1 && !isEverywhere(spread);
@@ -248,19 +266,20 @@ function clausesOf(
 
 /** States harm that only some variants have: `split brain lasts 3 s to 9 s in a and b only`. */
 function harmedOnly(
-  { metric, high, ratio }: Spread,
+  { metric, high, ratio, isCount }: Spread,
+  harmed: readonly Column[],
   columns: readonly Column[],
   names: readonly string[],
   stated: (value: string) => Markup,
 ): Markup {
-  const harmed = columns.filter(({ runs }) => showsHarm(metric, runs));
   const low = harmed.reduce((a, b) => (b.value(metric)! < a.value(metric)! ? b : a));
   const range = [...new Set([valueText(low, metric), valueText(high, metric)])].join(' to ');
   const own = names.filter((_, i) => harmed.includes(columns[i]!));
   const where =
     own.length > 3 ? `${own.length} of the ${names.length} runs` : html`${named(own)} only`;
   const isUneven = high.value(metric)! >= ratio * low.value(metric)!;
-  const worst = isUneven ? html` (longest in ${named([names[columns.indexOf(high)]!])})` : null;
+  const name = named([names[columns.indexOf(high)]!]);
+  const worst = isUneven ? html` (${isCount ? 'most' : 'longest'} in ${name})` : null;
   return html`${stated(range)} in ${where}${worst}`;
 }
 
