@@ -225,10 +225,16 @@ export function exclusionLines({ candidates }: Sizing, statuses: readonly string
 export function currentText({ current }: Sizing): string {
   const cost =
     current.monthly === null ? 'no known price' : `${formatDollars(current.monthly)} a month`;
+  const missed = missedText(current);
   return (
     `as written: ${cost}, p99 ${seconds(current.latencyP99)}, CPU ` +
-    `${formatPercent(current.cpu)}`
+    `${formatPercent(current.cpu)}${missed ? `; it ${missed}` : ''}`
   );
+}
+
+/** Names the first check that the scenario as written misses; null if there is none. */
+export function missedText({ missed: [first] = [] }: Sizing['current']): string | null {
+  return first ? `fails ${first.text} (${sides(first)})` : null;
 }
 
 /** Returns one line for each check, with its sign, its value and where it comes from. */

@@ -28,6 +28,15 @@ test('a sizing opens with its choice and price, and keeps its caveats on one scr
   expect(text.split('\n').length).toBeLessThanOrEqual(45);
 });
 
+test('a sizing says that the scenario as written fails, with or without a winner', () => {
+  const missed = [{ text: 'latency.p99 < 3ms', left: 0.004, right: 0.003, holds: false }];
+  for (const winner of [stored.winner, null]) {
+    const text = summary({ winner, current: { ...stored.current, missed } });
+    expect(text.replace(/\s+/g, ' ')).toContain('fails latency.p99 < 3ms (observed 4 ms)');
+  }
+  expect(summary({})).not.toContain('As written');
+});
+
 test('a sizing without a winner or with a poor match says so first', () => {
   expect(summary({ winner: null })).toMatch(/^✗ no candidate meets/);
   expect(summary({ match: { verdict: 'poor' } })).toMatch(/^The scenario does not match/);

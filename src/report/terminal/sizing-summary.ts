@@ -14,9 +14,11 @@ import {
   checkLines,
   closeCallRemark,
   costText,
+  currentText,
   exclusionLines,
   leadOf,
   marginLines,
+  missedText,
   poorMatchText,
   reasonText,
   yearText,
@@ -28,7 +30,7 @@ import { indented, missSection } from './sizing.ts';
 import { studyWarningLines } from './study-warnings.ts';
 import { type Style, table, wrap } from './style.ts';
 
-const MORE = '--verbose adds the bill, the other candidates and each step of the ladder.';
+const MORE = '--verbose adds the bill and the other candidates';
 
 export function sizingSummary(given: Sizing, ladder: Ladder | null, style: Style): string {
   const sizing = withEscapedControls(given);
@@ -37,22 +39,32 @@ export function sizingSummary(given: Sizing, ladder: Ladder | null, style: Style
   if (isPoorMatch(sizing))
     return blocksText([wrap(poorMatchText(sizing), style.width).map(style.bad), match, warnings]);
   const lead = leadOf(sizing);
-  const excluded = indented(exclusionLines(sizing, ['unavailable', 'pruned']), style);
+  const excluded = exclusionLines(sizing, lead ? ['unavailable'] : ['unavailable', 'pruned']);
+  const { scenario, variant } = sizing;
+  const subject = `${scenario}${variant === 'base' ? '' : `, ${variant}`}`;
   return blocksText([
-    ...(lead ? leadBlocks(sizing, lead, style) : [missSection(sizing, style), excluded]),
+    ...(lead
+      ? leadBlocks(sizing, lead, subject, style)
+      : [missSection(sizing, style), indented([`${subject} ${currentText(sizing)}`], style)]),
+    indented(
+      excluded.map((each) => `not simulated: ${each}`),
+      style,
+    ),
     ladder ? ladderAnswer(ladder, style) : [],
     [...match, ...warnings],
-    wrap(MORE, style.width).map(style.faint),
+    wrap(`${MORE}${ladder ? ', and each step of the ladder' : ''}.`, style.width).map(style.faint),
   ]);
 }
 
-function leadBlocks(sizing: Sizing, lead: Winner, style: Style): string[][] {
+function leadBlocks(sizing: Sizing, lead: Winner, subject: string, style: Style): string[][] {
   const { recommended, closeCalls = [], requirements } = sizing;
   const cheaper = cheaperOf(sizing);
   const choice = `${lead.label}, for ${costText(lead)} a month`;
   const answer = recommended
-    ? `Recommended: ${choice}. It is the cheapest that meets the requirements with a margin.`
-    : `The cheapest that meets the requirements is ${choice}.`;
+    ? `Recommended for ${subject}: ${choice}. It is the cheapest that meets the requirements ` +
+      'with a margin.'
+    : `The cheapest that meets the requirements of ${subject} is ${choice}.`;
+  const missed = missedText(sizing.current);
   const implied = requirements.filter(({ origin }) => origin === 'implied').map(({ text }) => text);
   const checks = lead.checks.filter(({ text, holds }) => !holds || !implied.includes(text));
   const facts = [
@@ -76,7 +88,9 @@ function leadBlocks(sizing: Sizing, lead: Winner, style: Style): string[][] {
     rowOf('as written', sizing.current),
   ];
   return [
-    wrap(answer, style.width).map(style.strong),
+    wrap(missed ? `${answer} As written, the scenario ${missed}.` : answer, style.width).map(
+      style.strong,
+    ),
     table(rows, style),
     indented(lead.shoppingList, style),
     indented(facts, style),

@@ -105,6 +105,18 @@ export function impliedResults(plan: Plan, trials: readonly Trial[]): Comparison
   ];
 }
 
+/** Returns the checks of `slo` that the scenario as written misses in its screening runs. */
+export function missedAsWritten({ slo, peaks }: Plan): ComparisonResult[] {
+  return slo.filter(isSteady).flatMap((check) => {
+    const results = peaks.map(({ baseline }): ComparisonResult => {
+      const { text, left, right, holds } = evaluate(check, (name) => baseline.result.metrics[name]);
+      return { text, left, right, holds };
+    });
+    const decided = results.filter(isObserved).sort(worstFirst);
+    return missedOf(isAboutThroughput(check) ? decided.slice(-1) : decided.slice(0, 1));
+  });
+}
+
 /** Evaluates the checks that the screening runs can judge and have observations for. */
 export function screeningResults(plan: Plan, trials: readonly Trial[]): ComparisonResult[] {
   return sloWhere(plan, trials, isSteady).filter(isObserved);

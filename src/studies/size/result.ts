@@ -185,7 +185,10 @@ export interface Sizing extends Readonly<Warned>, Readonly<Matched> {
   readonly isExhaustive: boolean;
   readonly requirements: readonly Requirement[];
   /** The scenario as written, in a screening run. Its bill is that of the whole scenario. */
-  readonly current: LoadFigures;
+  readonly current: LoadFigures & {
+    /** The checks of `slo` that it misses in that run. Absent in results of version 0.1.0. */
+    readonly missed?: readonly ComparisonResult[];
+  };
   /** The cheapest candidate that meets the requirements. */
   readonly winner: Winner | null;
   /** It may be `winner` too. Null if no candidate has such a margin, or the match is poor. */

@@ -11,7 +11,7 @@ import { type Candidate, candidatesOf } from './candidate.ts';
 import { billAsWritten } from './costs.ts';
 import { STANDARD_FAILURE } from './failure.ts';
 import { sampleFrontier } from './frontier.ts';
-import { loadFigures, undecidedOf } from './judge.ts';
+import { loadFigures, missedAsWritten, undecidedOf } from './judge.ts';
 import { closeCandidates } from './margin/ranges.ts';
 import { type Advice, recommend } from './margin/recommend.ts';
 import { CannotSize, planSearch } from './plan.ts';
@@ -106,6 +106,7 @@ async function resultOf(
     current: {
       ...loadFigures(plan.peaks.map(({ baseline }) => baseline)),
       monthly: await billAsWritten(trials),
+      missed: missedAsWritten(plan),
     },
     winner,
     recommended,
