@@ -66,7 +66,8 @@ export async function atCommand(
   if ('refused' in sheets) return refuse(sheets.refused.map(formatProblem), io);
   const style = styleFor(io.stdout, io.env);
   const texts = sheets.map(({ title, rows }) => [style.strong(title), ...columns(rows)]);
-  const shown = texts.length > 0 ? texts : [['no rows']];
+  const shown =
+    texts.length > 0 ? texts : [[`${view.name} has no rows at ${formatSeconds(seconds)}`]];
   io.stdout.write(`${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`);
   return EXIT.held;
 }

@@ -90,10 +90,12 @@ function summary(variants: readonly VariantCapacity[], names: string[], style: S
     const cells = row.map((cell, i) =>
       NUMERIC.includes(i) ? cell.padStart(widths[i]!) : cell.padEnd(widths[i]!),
     );
-    const line = `  ${cells.slice(0, fits ? undefined : -1).join('  ')}`.trimEnd();
+    const isShort = index > 0 && !meetsSloToday(variants[index - 1]!);
+    const line =
+      `${isShort ? '✗' : ' '} ${cells.slice(0, fits ? undefined : -1).join('  ')}`.trimEnd();
     if (index === 0) return style.strong(line);
     const below = fits || row.at(-1) === '-' ? [] : [`      fails next: ${row.at(-1)}`];
-    return [meetsSloToday(variants[index - 1]!) ? line : style.bad(line), ...below];
+    return [isShort ? style.bad(line) : line, ...below];
   });
 }
 

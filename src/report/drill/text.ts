@@ -73,7 +73,9 @@ function worstFailures({ failures, year }: Drill, style: Style): string[] {
     ...brief.flatMap((row) => [row.writes?.worst ?? 0, row.reads?.worst ?? 0]),
   );
   const harmless = first.length - harmful.length;
+  const explained = shown.find(({ kind, cause }) => kind === 'host' && cause !== null);
   const summary = [
+    ...(explained ? [`after ${explained.id}, ${explained.cause}`] : []),
     ...(grave.length > 0 ? [`also grave: ${grave.map(({ id }) => id).join(', ')}`] : []),
     ...(brief.length > 0
       ? [`${brief.length} more end by themselves within ${downtimeText(longest)}`]

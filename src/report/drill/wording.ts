@@ -19,8 +19,9 @@ const MOST_NAMED = 3;
 export function answerText({ scenario, failures, year, hasBackups }: Drill): string {
   const single = failures.filter(({ scope }) => scope === 'single');
   const count = (is: (row: Row) => boolean, one: string, many: string) => {
-    const { length } = single.filter(is);
-    return length === 0 ? [] : [`${length} ${length === 1 ? one : many}`];
+    const [first, ...others] = single.filter(is);
+    if (!first) return [];
+    return others.length === 0 ? [`${first.id} ${one}`] : [`${others.length + 1} ${many}`];
   };
   const harms = [
     ...count((row) => row.hasSplitBrain, 'causes a split brain', 'cause a split brain'),
@@ -36,7 +37,7 @@ export function answerText({ scenario, failures, year, hasBackups }: Drill): str
   const longest = Math.max(0, ...single.map((row) => (row.writes ?? row.reads)?.worst ?? 0));
   const first =
     harms.length > 0
-      ? `Of ${all} of ${scenario}, ${listed(harms)}.`
+      ? `${single.length > 1 ? `Of ${all} of` : 'In'} ${scenario}, ${listed(harms)}.`
       : `${scenario} recovers from ${all} by itself, within ${downtimeText(longest)}, ` +
         'without loss.';
   const chance = year && chanceText(year.lossChance.typical);
@@ -44,7 +45,7 @@ export function answerText({ scenario, failures, year, hasBackups }: Drill): str
     ...(single.length > 0
       ? [first]
       : [`Drilled ${counted(failures.length, 'failure')} of ${scenario}.`]),
-    ...(hasBackups ? [] : ['It has no backups.']),
+    ...(hasBackups ? [] : ['The scenario has no backups.']),
     ...(year
       ? [
           `Expect ${availabilityText(year.availability.typical)} availability, and a ${chance} ` +
