@@ -1,4 +1,5 @@
 import { checksOf, failedChecksOf } from '../measure/checks.ts';
+import { isSlowedByFault } from '../measure/outages/downtime.ts';
 import { read } from '../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../measure/result.ts';
 import { conditionText } from '../postgres/protocol/sqlstates.ts';
@@ -197,14 +198,15 @@ export function storageFiguresOf(runs: readonly RunResult[]): readonly Figure[] 
  */
 export function figuresOf(runs: readonly RunResult[]): Figure[] {
   const asked = askedMetrics(runs, (metric) => repeatedRow(metric, runs) ?? metric);
-  const hasPeriods = runs.some(({ periods }) => periods?.during);
+  const hasPeriods = runs.some((run) => run.periods?.during || isSlowedByFault(run));
+  const hasErrors = runs.some(({ metrics }) => metrics['errors']);
   const hasPromotions = runs.some(({ metrics }) => metrics['promotions.count']);
   const key = KEY_FIGURES.flatMap((each): Figure[] => {
     const isAsked = asked.has(each.metric);
     const isTopic = isAsked || (hasPromotions && each.metric === 'split_brain.duration');
     const short = each.short ?? (isAsked ? each.metric : null);
     const own: Figure = isTopic ? { ...each, short, shown: 'always' } : each;
-    if (hasPeriods && BY_PERIOD.has(each.metric)) return byPeriod(own);
+    if (hasPeriods && BY_PERIOD.has(each.metric)) return byPeriod(own, hasErrors);
     return each.metric === 'errors' ? [own, ...commonestErrors(runs, asked)] : [own];
   });
   const others = [...asked.keys()]
@@ -227,17 +229,21 @@ export function figuresOf(runs: readonly RunResult[]): Figure[] {
     .map((each) => (asked.has(each.metric) ? { ...each, asked: asked.get(each.metric)! } : each));
 }
 
-/** Returns the rows of a figure in normal running, during and after the outage, and overall. */
-function byPeriod(whole: Figure): Figure[] {
+/**
+ * Returns the rows of a figure in normal running, during and after the outage, and overall. With
+ * errors, a label says that the latency during the outage leaves out the requests that failed.
+ */
+function byPeriod(whole: Figure, hasErrors: boolean): Figure[] {
   const { metric, short, shown } = whole;
   const name = BY_PERIOD.get(metric)!;
-  const part = (period: Period, label: string) => ({
-    ...figure(`  ${label}`, inPeriod(period, metric), null, shown),
-    alone: `${name} ${period} outage`,
+  const ifServed = hasErrors && metric.startsWith('latency') ? ', if served' : '';
+  const part = (period: Period, label: string, remark = '') => ({
+    ...figure(`  ${label}${remark}`, inPeriod(period, metric), null, shown),
+    alone: `${name} ${period} outage${remark}`,
   });
   return [
     figure(`${name}, normal running`, inPeriod('before', metric), `normal ${short}`),
-    part('during', 'during outage and catch-up'),
+    part('during', 'during outage and catch-up', ifServed),
     part('after', 'afterwards'),
     { ...whole, label: `${name}, whole run`, alone: `${name}, whole run` },
   ];

@@ -1,5 +1,6 @@
 /** Says when a connection pooler limits a run, and whether a larger pool would help. */
 
+import { downtimesOf } from '../measure/outages/downtime.ts';
 import type { Metrics } from '../measure/reading.ts';
 import type { RunResult } from '../measure/result.ts';
 import { busiestDevice } from '../measure/utilization/busiest.ts';
@@ -11,13 +12,17 @@ import { formatValue } from './units.ts';
 
 /** A pool is full only if at least this many clients wait on average. */
 const LEAST_WAITING = 1;
+/** A pool that is full only at times matters from this mean wait, in seconds. */
+const LEAST_WAIT = 0.01;
 
 /** Returns one note for each full pool and for each pooler that has run out of CPU. */
 export function poolNotes(runs: readonly RunResult[]): string[] {
-  return runs.flatMap(({ variant, metrics }) =>
-    poolLoads(metrics).flatMap((pool) => {
-      const note = noteOn(pool, metrics);
-      return note === null ? [] : `${runs.length > 1 ? `${variant}, ` : ''}${pool.name}: ${note}`;
+  return runs.flatMap((run) =>
+    poolLoads(run.metrics).flatMap((pool) => {
+      const note = noteOn(pool, run);
+      return note === null
+        ? []
+        : `${runs.length > 1 ? `${run.variant}, ` : ''}${pool.name}: ${note}`;
     }),
   );
 }
@@ -28,25 +33,33 @@ export function poolLines(runs: readonly RunResult[], style: Style): string[] {
   );
 }
 
-export function hasFullPool({ metrics }: RunResult): boolean {
-  return poolLoads(metrics).some(isFull);
+export function hasFullPool(run: RunResult): boolean {
+  return poolLoads(run.metrics).some((pool) => isFull(pool) || fillsUp(pool, run));
+}
+
+/** Whether the pool is full for part of a run. An outage has its own explanation. */
+function fillsUp({ peakUtilization, waiting, wait }: PoolLoad, run: RunResult): boolean {
+  const hasQueue = waiting >= LEAST_WAITING && (wait ?? 0) >= LEAST_WAIT;
+  return hasQueue && (peakUtilization ?? 0) >= SATURATED && downtimesOf(run).length === 0;
 }
 
 function isFull({ utilization, waiting }: PoolLoad): boolean {
   return utilization !== null && utilization >= SATURATED && waiting >= LEAST_WAITING;
 }
 
-function noteOn(pool: PoolLoad, metrics: Metrics): string | null {
+function noteOn(pool: PoolLoad, run: RunResult): string | null {
   const { cpu, waiting, wait } = pool;
   if (cpu >= SATURATED) {
     const busy = formatValue(cpu, 'fraction');
     return `its busiest process or thread uses ${busy} of one core; add processes or workers`;
   }
-  if (!isFull(pool)) return null;
+  const isAlways = isFull(pool);
+  if (!isAlways && !fillsUp(pool, run)) return null;
   const served = wait === null ? '' : `, and those served waited ${formatValue(wait, 'seconds')}`;
   return (
-    `the pool is full. On average ${formatValue(Math.round(waiting), 'count')} clients were ` +
-    `waiting for a server connection${served}. ${adviceFor(metrics)}`
+    `the pool is full${isAlways ? '' : ' for part of the run'}. On average ` +
+    `${formatValue(Math.round(waiting), 'count')} clients were ` +
+    `waiting for a server connection${served}${isAlways ? `. ${adviceFor(run.metrics)}` : ''}`
   );
 }
 

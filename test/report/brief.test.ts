@@ -56,6 +56,13 @@ describe('the short report', () => {
     expect(answer(11)).not.toContain('longest');
   });
 
+  it('gives each of two variants its own loss', () => {
+    const runs = [800, 160].map((lost, i) =>
+      run({ variant: `v${i}`, metrics: { 'commits.lost': lost } }),
+    );
+    expect(brief(...runs)).toContain('v0 loses 800 acknowledged commits and v1 160');
+  });
+
   it('names every variant with errors', () => {
     const runs = [0, 30, 90].map((errors, i) => run({ variant: `v${i}`, metrics: { errors } }));
     expect(brief(...runs).replace(/\s+/g, ' ')).toContain(
@@ -86,6 +93,7 @@ describe('the short report', () => {
       'clients.a.outage.read': 8,
     };
     expect(brief(run({ metrics }))).not.toContain('DOWNTIME');
+    expect(verbose(run({ metrics }))).not.toContain('read downtime');
     expect(brief(run({ metrics: { ...metrics, 'clients.a.errors': 90 } }))).toContain('DOWNTIME');
   });
 
@@ -231,6 +239,42 @@ pgbouncer: {main: {server: pg1, pool_mode: transaction, default_pool_size: 4}}
 workload: {clients: {app: {count: 12, rate: 40/s, connect: pgbouncer.main}}}
 variants: {session: {set: {pgbouncer.main.pool_mode: session}}}`);
     expect(prose(...runs)).toMatch(/lients queue for a full pool in session\b/);
+  });
+
+  const pooled = (transaction: string, more = '') =>
+    variants(`
+duration: 12s
+servers: {pg1: {}}
+pgbouncer: {main: {server: pg1, pool_mode: transaction, default_pool_size: 2}}
+workload:
+  transactions: {work: ${transaction}}
+  clients: {app: {count: 40, rate: 50/s, connect: pgbouncer.main}}
+${more}`)[0];
+
+  it('whose pool fills during a fault names both, and shows normal running', () => {
+    const fault = 'faults: [{at: 5s, for: 4s, slow_disk: {target: pg1, fsync: 200ms}}]';
+    const result = pooled('{builtin: simple-update}', fault);
+    expect(explanation(result, false)).toMatch(/full pool.* 5(\.0+)? s: the disk of pg1/);
+    expect(prose(result)).toMatch(/write p99, normal running [\d.]+ ms/);
+    expect(prose(result)).toContain('full for part of the run');
+    expect(prose(pooled('{builtin: simple-update}'))).not.toContain('full');
+  });
+
+  it('whose clients hold the pool while idle is not blamed on the CPU', () => {
+    const result = pooled(JSON.stringify('BEGIN;\n\\sleep 60 ms\nCOMMIT;\n'));
+    expect(explanation(result, false)).toMatch(/full pool\. Backends were idle in transaction/);
+  });
+
+  it('with several faults states the longest downtime, and the fault before it', () => {
+    const [result] = variants(`
+duration: 20s
+servers: {pg1: {}, pg2: {standby_of: pg1}}
+workload:
+  clients:
+    app: {count: 4, rate: 20/s, run: simple-update, connect: pg1}
+    reader: {count: 2, rate: 20/s, run: select-only, connect: pg2}
+faults: [{at: 2s, for: 2s, pause: pg1}, {at: 8s, for: 8s, power_off: pg2}]`);
+    expect(explanation(result, false)).toMatch(/^Write down.* read down.*: pg2 loses power/);
   });
 
   it('with two primaries is explained by the missing fencing', () => {

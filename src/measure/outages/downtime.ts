@@ -1,5 +1,6 @@
 /** Tells downtime from the ordinary gap between two successes, which `outage.*` also measures. */
 
+import { checksOf } from '../checks.ts';
 import { type Match, type Metrics, read } from '../reading.ts';
 import type { Outage, RunResult } from '../result.ts';
 
@@ -17,15 +18,32 @@ export function isDisrupted({ events, outages }: RunResult): boolean {
   return outages.length > 0 || events.some(({ kind }) => kind.startsWith('fault'));
 }
 
+/** Whether a fault raised the p99 latency of the whole run well above that of normal running. */
+export function isSlowedByFault({ metrics, periods }: RunResult): boolean {
+  return ['latency.read.p99', 'latency.write.p99'].some((name) => {
+    const normal = periods?.before?.metrics[name];
+    return normal ? read(metrics).exceeds(name, TIMES_USUAL * normal) : false;
+  });
+}
+
 /** Returns 0 for `outage.read` and `outage.write` where they are only an ordinary gap. */
 export function withoutOrdinaryGaps(run: RunResult): Record<string, number> {
   const isOrdinary = (operation: 'read' | 'write') => {
     const name = `outage.${operation}`;
-    if (!isDisrupted(run)) return isOrdinaryGap(run.metrics, name);
+    if (!isDisrupted(run)) {
+      const isChecked = checksOf(run).some(({ text }) => text.includes(name));
+      return isChecked ? isOrdinaryGap(run.metrics, name) : isHarmlessGap(run, operation);
+    }
     return isOrdinaryGap(run.metrics, name, SHORTEST_PAUSE) && downtimeOf(run, operation) === null;
   };
   const gaps = (['read', 'write'] as const).filter(isOrdinary);
   return Object.fromEntries(gaps.map((operation) => [`outage.${operation}`, 0]));
+}
+
+function isHarmlessGap(run: RunResult, operation: 'read' | 'write'): boolean {
+  const name = `outage.${operation}`;
+  const isGap = read(run.metrics).exceeds(name) && !read(run.metrics).exceeds(`${name}.ongoing`);
+  return isOrdinaryGap(run.metrics, name) || (isGap && downtimeOf(run, operation) === null);
 }
 
 function isOrdinaryGap(metrics: Metrics, name: string, shortest = SHORTEST_STALL): boolean {

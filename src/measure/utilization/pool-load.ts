@@ -6,6 +6,8 @@ export interface PoolLoad {
   readonly name: string;
   /** The mean share of the pool's server connections that clients held; null without a limit. */
   readonly utilization: number | null;
+  /** The highest share of the pool's server connections that clients held at once. */
+  readonly peakUtilization: number | null;
   /** The utilization of the pooler's busiest process or thread, as a share of one core. */
   readonly cpu: number;
   /** The mean number of clients that waited for a server connection. */
@@ -21,9 +23,11 @@ export function poolLoads(metrics: Metrics): PoolLoad[] {
     const name = parts.join('.');
     const own = read(metrics, name);
     if (own.value('servers.max') === null) return [];
+    const [utilization, busy] = [own.value('utilization'), own.value('busy.mean')];
     return {
       name,
-      utilization: own.value('utilization'),
+      utilization,
+      peakUtilization: utilization && busy ? (utilization * own.amount('busy.max')) / busy : null,
       cpu: own.amount('cpu.utilization'),
       waiting: value,
       wait: own.value('wait.mean'),

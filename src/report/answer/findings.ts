@@ -30,13 +30,14 @@ const SPLIT_BRAIN: Topic = {
   verb: 'lasts',
   ratio: 1.2,
 };
-/** Each is stated if it harms a variant that those before it do not. */
+/** Each is stated if it harms a variant that those before it do not, or harms it much longer. */
 const DOWNTIMES: readonly Topic[] = [
   { metric: DERIVED.writeDowntime, noun: 'the worst write downtime of a client group', ratio: 1.2 },
   { metric: 'outage.write', noun: 'write downtime', ratio: 1.2 },
   { metric: DERIVED.readDowntime, noun: 'the worst read downtime of a client group', ratio: 1.2 },
   { metric: 'outage.read', noun: 'read downtime', ratio: 1.2 },
 ];
+const MUCH_LONGER = 1.5;
 const LESSER_HARMS: readonly Topic[] = [
   { metric: DERIVED.conflicts, noun: 'recovery conflict', isCount: true, ratio: 1.2 },
   { metric: 'reads.stale', noun: 'stale read', isCount: true, ratio: 1.2 },
@@ -107,7 +108,13 @@ function loss(columns: readonly Column[], names: readonly string[]): Markup[] {
     html`${named(some)} ${some.length === 1 ? 'loses' : 'lose'}`;
   const safe = names.filter((_, i) => counts[i] === 0);
   const others = safe.length > 0 ? html`, while ${lose(safe)} none` : null;
-  return [html`${lose(names.filter((_, i) => counts[i]))} ${commits}${others}`];
+  const losers = names.filter((_, i) => counts[i]);
+  if (ends[0] === ends[1]) return [html`${lose(losers)} ${commits}${others}`];
+  const losing = (amount: number) => named([losers[lost.indexOf(amount)]!]);
+  const [least, most] = [losing(Math.min(...lost)), losing(Math.max(...lost))];
+  return losers.length === 2
+    ? [html`${most} loses ${ends[1]!} acknowledged commits and ${least} ${ends[0]!}${others}`]
+    : [html`${lose(losers)} ${commits} (most in ${most})${others}`];
 }
 
 function overload(columns: readonly Column[], names: readonly string[]): Markup[] {
@@ -132,7 +139,11 @@ function harmSpreads({ columns, figures }: ResultTable): Spread[] {
     figures.some((each) => each.metric === metric) &&
     columns.some(({ runs }) => showsHarm(metric, runs));
   const occurring = DOWNTIMES.filter(occurs);
-  const firsts = columns.map(({ runs }) => occurring.find(({ metric }) => showsHarm(metric, runs)));
+  const firsts = columns.flatMap((column) => {
+    const own = occurring.filter(({ metric }) => showsHarm(metric, column.runs));
+    const lengths = own.map(({ metric }) => column.value(metric) ?? 0);
+    return own.filter((_, i) => lengths.slice(0, i).every((s) => lengths[i]! > MUCH_LONGER * s));
+  });
   const grave = spreads([SPLIT_BRAIN, ...occurring.filter((each) => firsts.includes(each))]);
   const areErrorsExplained =
     grave.length > 0 ||
@@ -253,7 +264,8 @@ function clausesOf(
     if (differs) return html`${stated(most)} in ${having(high)} but ${other} in ${having(low)}`;
     const range = least === most ? most : `${least} to ${most}`;
     const isAlone = low === high && columns.length > 1 && !isEverywhere(spread);
-    const where = isEverywhere(spread) && !spreads.every(isEverywhere) ? ' throughout' : '';
+    const where =
+      isEverywhere(spread) && !spreads.every(isEverywhere) ? ` in every ${variants}` : '';
     return html`${stated(range)}${isAlone ? html` in ${having(high)}` : where}`;
   });
   const opening = periodOf(spreads[0]!.metric).period ? 'in normal running, ' : '';

@@ -2,7 +2,7 @@ import type { Cause, Causes } from '../../components/outage-causes.ts';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import { lengthOf } from '../../measure/outages/downtime.ts';
 import { type Metrics, read } from '../../measure/reading.ts';
-import type { Outage, RunResult } from '../../measure/result.ts';
+import type { Outage, OutagePhase, RunResult } from '../../measure/result.ts';
 import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.ts';
 import { formatValue } from '../units.ts';
 import { type Style, wrap } from './style.ts';
@@ -16,6 +16,10 @@ const LEAST_WAIT = 0.005;
 export function begunPhases({ phases }: Outage): Outage['phases'] {
   const last = phases.findIndex(({ seconds }) => seconds === null);
   return last < 0 ? phases : phases.slice(0, last + 1);
+}
+
+export function phaseLabel(name: OutagePhase): string {
+  return name === 'store' ? 'DCS' : name;
 }
 
 /**
@@ -43,7 +47,9 @@ export function outageLines(
     const took = seconds === null ? 'ongoing' : formatSeconds(seconds);
     const share = longest > 0 ? (seconds ?? 0) / longest : 0;
     const bar = '█'.repeat(Math.round(share * BAR)).padEnd(BAR);
-    lines.push(`    ${name.padEnd(10)} ${took.padStart(8)}  ${style.faint(bar)}`.trimEnd());
+    lines.push(
+      `    ${phaseLabel(name).padEnd(10)} ${took.padStart(8)}  ${style.faint(bar)}`.trimEnd(),
+    );
     if (seconds !== 0) lines.push(...reason(causes[name], style));
   }
   if (outage.storeElected) {
@@ -132,7 +138,7 @@ function mainCost({ event }: BusyShare, standbyNames: string): string {
 }
 
 /** Notes when backends waited longer for their clients inside transactions than they were busy. */
-function idleInTransaction(metrics: Metrics): string[] {
+export function idleInTransaction(metrics: Metrics): string[] {
   const total = (state: string) => read(metrics).total(`servers.<server>.connections.${state}`);
   const ratio = total('idle_in_transaction') / total('active');
   if (!(ratio > 1)) return [];
