@@ -170,8 +170,8 @@ questions:
       - side: feedback
         when: servers.pg1.tables.events.dead_tuples > 3000
         caption: >-
-          With feedback the report is still running. pg1 keeps every row version that it may need,
-          so dead rows pile up there.
+          With feedback the report's transaction stays open. pg1 keeps every row version that it may
+          need, so dead rows pile up there.
     figures:
       - {label: reports cancelled, metric: servers.pg2.conflicts.snapshot}
       - {label: max replay lag, metric: servers.pg2.replication.replay_lag.max}

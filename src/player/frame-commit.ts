@@ -6,12 +6,20 @@ import type { Lsn } from '../postgres/lsn.ts';
 import { type Branch, lastCommon } from '../postgres/wal/timeline.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { World } from '../run/build/world.ts';
-import type { CommitFrame, CommitStep } from './frame-model.ts';
-import { standbysOf } from './frame-servers.ts';
+import type { CommitFrame, CommitStep, QuorumFrame } from './frame-model.ts';
+import { standbysOf, stateOf } from './frame-servers.ts';
 
 /** A sample stays for this long, so that it can be read, unless another commit is stuck. */
 const SAMPLE_INTERVAL = SECOND;
 const STUCK_AFTER = 100 * MILLISECOND;
+
+/** A step that is done once enough standbys have taken it. */
+interface StandbyStep {
+  /** The standbys that have not taken it, and the number of them that still have to. */
+  readonly standbys: Set<Instance>;
+  missing: number;
+  at: Nanoseconds | null;
+}
 
 interface Commit {
   readonly session: number;
@@ -23,11 +31,12 @@ interface Commit {
   readonly starts: number;
   readonly began: Nanoseconds;
   readonly recordedAt: Nanoseconds;
-  /** The standbys that have not flushed it, and the number of them that still have to. */
-  readonly standbys: Set<Instance>;
-  missingCopies: number;
+  /** Whether the acknowledgement waits for standbys. */
+  readonly isSynchronous: boolean;
+  /** The standbys' flush and replay; null if the commit has no such step. */
+  readonly copy: StandbyStep | null;
+  readonly replay: StandbyStep | null;
   flushedAt: Nanoseconds | null;
-  replicatedAt: Nanoseconds | null;
   acknowledgedAt: Nanoseconds | null;
 }
 
@@ -53,8 +62,9 @@ export class CommitSampler {
       end: () => this.executors.delete(sim.running),
     });
     postgres.committed.observe((_at, server, _branch, lsn) => this.follow(server, lsn));
-    postgres.flushed.observe((_at, server, lsn) => this.recordFlush(server, lsn));
-    postgres.standbyFlushed.observe((_at, server, lsn) => this.recordFlush(server, lsn));
+    postgres.flushed.observe((_at, server, lsn) => this.recordProgress(server, lsn, 'copy'));
+    postgres.standbyFlushed.observe((_at, server, lsn) => this.recordProgress(server, lsn, 'copy'));
+    postgres.replayed.observe((_at, server, lsn) => this.recordProgress(server, lsn, 'replay'));
     const restart = (at: Nanoseconds, session: number) => {
       this.beganAt.set(session, at);
       this.pending.delete(session);
@@ -72,12 +82,17 @@ export class CommitSampler {
     workload.acknowledged.observe((_at, session) => this.acknowledge(session));
   }
 
-  /** Returns the oldest stuck commit, or else a recently acknowledged one. */
-  sample(): CommitFrame | null {
+  /**
+   * Returns the oldest stuck commit, or else a recently acknowledged one. A pending commit is stuck
+   * at once if its server has lost one of `quorums`.
+   */
+  sample(quorums: readonly QuorumFrame[]): CommitFrame | null {
     const { sim, observed } = this.world;
-    const stuck = [...this.pending.values()].find(
-      (each) => sim.now - each.recordedAt >= STUCK_AFTER && !isInterrupted(each),
-    );
+    const lost = quorums.filter(({ reachable, needed }) => reachable.length < needed);
+    const isStuck = ({ recordedAt, primary }: Commit) =>
+      sim.now - recordedAt >= STUCK_AFTER ||
+      lost.some(({ owner }) => owner === primary.server.name);
+    const stuck = [...this.pending.values()].find((each) => isStuck(each) && !isInterrupted(each));
     const latest = this.lastAcknowledged;
     const isNewer = latest !== null && latest.recordedAt > (this.shown?.recordedAt ?? -1);
     if (stuck || (isNewer && (sim.now >= this.nextSampleAt || isInterrupted(latest)))) {
@@ -105,36 +120,45 @@ export class CommitSampler {
     const primary = this.instances[server]!;
     const { branch, remote } = primary.server.wal;
     const isShared = remote || primary.volume || primary.server.host.disk.elsewhere;
-    const standbys = new Set(isShared ? [] : standbysOf(primary, this.world));
+    const standbys = isShared ? [] : standbysOf(primary, this.world);
+    const { names, instead } = primary.syncRep;
+    const level = transaction.settings.now.synchronousCommit;
+    const isNamed = names !== null && level !== 'off' && level !== 'local';
+    const standbyStep = (): StandbyStep | null =>
+      standbys.length > 0 || (isNamed && !isShared)
+        ? { standbys: new Set(standbys), missing: names?.count ?? 1, at: null }
+        : null;
     this.pending.set(session, {
       session,
       primary,
       branch,
       lsn,
       began,
-      standbys,
       cuts: branch.cuts.length,
       starts: primary.starts,
       recordedAt: sim.now,
-      missingCopies: standbys.size === 0 ? 0 : (primary.syncRep.names?.count ?? 1),
+      isSynchronous: isNamed || instead !== null,
+      copy: standbyStep(),
+      replay: isNamed && level === 'remote_apply' ? standbyStep() : null,
       flushedAt: null,
-      replicatedAt: null,
       acknowledgedAt: null,
     });
   }
 
-  private recordFlush(server: number, end: Lsn): void {
+  /** Records that a server has flushed (`copy`) or replayed its WAL up to `end`. */
+  private recordProgress(server: number, end: Lsn, kind: 'copy' | 'replay'): void {
     const instance = this.instances[server]!;
     const { now } = this.world.sim;
     for (const commit of [this.shown, this.lastAcknowledged, ...this.pending.values()]) {
       if (commit === null || end < commit.lsn) continue;
-      const { primary, standbys, branch, cuts, lsn } = commit;
-      if (instance === primary ? commit.flushedAt !== null : !standbys.has(instance)) continue;
+      const { primary, branch, cuts, lsn, [kind]: step } = commit;
+      const isOwnFlush = instance === primary && kind === 'copy' && commit.flushedAt === null;
+      if (!isOwnFlush && !step?.standbys.has(instance)) continue;
       // After a crash or a promotion, other records can have the commit's position.
       if (branch.cuts.slice(cuts).some((cut) => cut < lsn)) continue;
       if (lastCommon(instance.server.wal.branch, end, branch, lsn) < lsn) continue;
-      if (instance === primary) commit.flushedAt = now;
-      else if (standbys.delete(instance) && --commit.missingCopies === 0) commit.replicatedAt = now;
+      if (isOwnFlush) commit.flushedAt = now;
+      else if (step?.standbys.delete(instance) && --step.missing === 0) step.at = now;
     }
   }
 
@@ -152,14 +176,28 @@ function isInterrupted({ primary, starts }: Commit): boolean {
   return primary.starts !== starts || !primary.server.isRunning;
 }
 
+/** Leaves out a step that the commit does not wait for and that no running standby can take. */
+function standbyStepsOf(commit: Commit): Omit<CommitStep, 'state'>[] {
+  const isAwaited = commit.isSynchronous && commit.acknowledgedAt === null;
+  const isRunning = ({ server }: Instance) => server.isRunning && stateOf(server) !== 'off';
+  const shown = (kind: CommitStep['kind'], step: StandbyStep | null) =>
+    step && (step.at !== null || isAwaited || [...step.standbys].some(isRunning))
+      ? [{ kind, at: step.at }]
+      : [];
+  return [...shown('standby', commit.copy), ...shown('replay', commit.replay)];
+}
+
 function stepsOf(commit: Commit, isClientWaiting: boolean): CommitStep[] {
-  const { primary, recordedAt, flushedAt, replicatedAt, acknowledgedAt, missingCopies } = commit;
+  const { primary, recordedAt, flushedAt, acknowledgedAt, isSynchronous } = commit;
+  const onStandbys = standbyStepsOf(commit);
   const steps: Omit<CommitStep, 'state'>[] = [
     { kind: 'record', at: recordedAt },
     { kind: primary.server.wal.remote ? 'storage' : 'flush', at: flushedAt },
+    ...(isSynchronous ? onStandbys : []),
+    { kind: 'acknowledgement', at: acknowledgedAt },
+    ...(isSynchronous ? [] : onStandbys),
   ];
-  if (replicatedAt !== null || missingCopies > 0) steps.push({ kind: 'standby', at: replicatedAt });
-  steps.push({ kind: 'acknowledgement', at: acknowledgedAt });
+  const next = acknowledgedAt === null ? 'waiting' : 'behind';
   const done = steps.filter(({ at }) => at !== null).sort((a, b) => a.at! - b.at!);
   const open = steps.filter(({ at }) => at === null);
   return [
@@ -167,7 +205,7 @@ function stepsOf(commit: Commit, isClientWaiting: boolean): CommitStep[] {
     ...open.map((step, i): CommitStep => {
       const hasFailed =
         isInterrupted(commit) || (step.kind === 'acknowledgement' && !isClientWaiting);
-      return { state: hasFailed ? 'failed' : i === 0 ? 'waiting' : 'ahead', ...step };
+      return { state: hasFailed ? 'failed' : i === 0 ? next : 'ahead', ...step };
     }),
   ];
 }

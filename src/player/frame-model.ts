@@ -84,10 +84,16 @@ export interface CommitFrame {
 }
 
 export interface CommitStep {
-  /** `storage` replaces `flush` and `standby` where a log service makes the WAL durable. */
-  readonly kind: 'record' | 'flush' | 'storage' | 'standby' | 'acknowledgement';
-  /** A step is `ahead` while an earlier one waits, and `failed` after a crash or a client error. */
-  readonly state: 'done' | 'waiting' | 'ahead' | 'failed';
+  /**
+   * `storage` replaces `flush` and `standby` where a log service makes the WAL durable. Only a
+   * commit with `remote_apply` has `replay`.
+   */
+  readonly kind: 'record' | 'flush' | 'storage' | 'standby' | 'replay' | 'acknowledgement';
+  /**
+   * A step is `behind` if the commit was acknowledged without it, `ahead` while an earlier one is
+   * not done, and `failed` after a crash or a client error.
+   */
+  readonly state: 'done' | 'waiting' | 'behind' | 'ahead' | 'failed';
   /** Null unless the step is done. */
   readonly at: number | null;
 }

@@ -187,14 +187,18 @@ function countBlocked({ server }: Instance, backends: readonly Backend[]): numbe
   return owners.filter((owner) => chain.has(owner)).length - roots.length;
 }
 
-/** A standby's horizon reaches the primary through hot_standby_feedback. */
+/**
+ * Returns the primary whose horizon is the xmin of one of `backends`, or null. A standby's xmin
+ * arrives with its next hot_standby_feedback message; until then the primary holds an earlier one.
+ */
 function horizonHeldBy(instance: Instance, backends: readonly Backend[]): string | null {
   const held = instance.server.procArray.array.holder();
   if (!backends.some(({ proc: { entry } }) => entry.own === held || entry.oldestSeen === held))
     return null;
   const path = new Set([instance]);
   for (const { server, upstream, receiver } of path) {
-    if (!server.inRecovery) return held && server.name;
+    if (!server.inRecovery)
+      return held && server.procArray.array.holder()?.xid === held.xid ? server.name : null;
     if (upstream && receiver?.connected && server.settings.hot_standby_feedback) path.add(upstream);
   }
   return null;

@@ -86,6 +86,7 @@ export class FrameRecorder {
     const clients = this.clientFrames();
     history.push(this.copyTotals());
     const faults = this.faultState();
+    const quorums = quorumsOf(this.world, this.scenario, faults);
     this.previous = {
       at: sim.now,
       tps: sum(clients.map(({ tps }) => tps)),
@@ -96,8 +97,8 @@ export class FrameRecorder {
       pools: poolsOf(this.world),
       leases: this.leaseFrames(),
       latency: latencyOf(this.latencies.flat()),
-      quorums: quorumsOf(this.world, this.scenario, faults),
-      commit: this.commits.sample(),
+      quorums,
+      commit: this.commits.sample(quorums),
       ...faults,
       ...this.transactions.poll(),
       ...this.risk.count(),

@@ -3,6 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { MILLISECOND, SECOND } from '../../src/kernel/time.ts';
 import { causesOf } from '../../src/player/page/diagram/causes.ts';
 import { liveEdges } from '../../src/player/page/diagram/edges.ts';
+import { bestLayout } from '../../src/player/page/diagram/layout.ts';
+import { markedNodes, nodeShapes } from '../../src/player/page/diagram/nodes.ts';
+import { serverHeight } from '../../src/player/page/diagram/server.ts';
+import { slownessOf } from '../../src/player/page/diagram/slow.ts';
 import { bundled, packed, play } from './play.ts';
 
 function watch(source: Parameters<typeof packed>[0], variant = 'base', set: string[] = []) {
@@ -50,7 +54,46 @@ const ONE = 'servers: {pg1: {zone: a}}\n';
 const THREE =
   'servers: {pg1: {zone: a}, pg2: {zone: b, standby_of: pg1}, pg3: {zone: c, standby_of: pg1}}\n';
 
+const sharded = (count: number, fault: string) =>
+  watch({
+    file: 'sharded.yaml',
+    text: `duration: 3s
+network: {zones: {z: r, y: r}}
+servers: {shard: {zone: y, replicas: ${count}}}
+shards: {by: modulo, key: aid, servers: [shard]}
+workload:
+  pgbench: {scale: 1}
+  clients: {app: {zone: z, count: 2, rate: 20/s, run: select-only}}
+faults: [{at: 1s, ${fault}}]`,
+  });
+
 describe('degradation', () => {
+  it.each([
+    ['slow_network: {between: [z, shard-9], delay: 50ms}', 'app and shard-9:', '1 of 10 slow'],
+    ['slow_network: {between: [z, y], delay: 50ms}', 'app and shard-1 … 10:', 'slow link +50'],
+    ['slow_disk: shard-9', 'Slow disk on shard-9', '1 of 10 slow'],
+  ])('of a collapsed group names the members slowed by %s', (fault, cause, note) => {
+    const { at, causes, topology } = sharded(10, fault);
+    const group = topology.nodes.find(({ members }) => members.length === 10)!;
+    expect(causes(2)).toContain(cause);
+    expect(slownessOf(group, topology, liveEdges(topology, at(2)), at(2))).toContain(note);
+  });
+
+  it('marks the node to pan to in a cropped diagram, whose boxes are short', () => {
+    const { at, topology } = sharded(8, 'slow_disk: shard-8');
+    const layout = bestLayout(topology, { width: 617, height: 472 }, 1);
+    expect(layout.boxes.get('shard-8')!.height).toBe(serverHeight(2));
+    const shapes = nodeShapes(topology, layout, at(2), 0, liveEdges(topology, at(2)));
+    expect(markedNodes(topology, shapes).map(({ id }) => id)).toEqual(['shard-8']);
+  });
+
+  it('keeps the two sides of a slow network apart', () => {
+    const { causes } = small(
+      `${THREE}faults: [{at: 2s, slow_network: {between: [a, b], delay: 5ms}}]`,
+    );
+    expect(causes(3)).toContain('between (app, pg1) and pg2:');
+  });
+
   it('marks only the slow shard, whose delay appears twice in the latency', () => {
     const { at, causes, topology } = watch(bundled('slowest-shard'), 'every-shard', [
       'workload.clients.app.rate=10/s',
@@ -106,7 +149,43 @@ describe('quorums', () => {
   });
 });
 
+describe('a lost quorum', () => {
+  it('of the DCS leaves no primary once the leader has demoted itself', () => {
+    const { causes } = small(
+      `${THREE}patroni: {ttl: 20, loop_wait: 1, retry_timeout: 3}
+etcd: {members: [a, b, c]}
+faults: [{at: 1s, zone_outage: [b, c]}]`,
+    );
+    expect(causes(1.5)).toContain('2 needed; no failover');
+    expect(causes(8.5)).toContain('2 needed; no primary');
+  });
+
+  it('of standbys shows a waiting commit at once, and a primary that has no standby', () => {
+    const { at, causes, steps } = small(
+      `${THREE}postgresql: {synchronous_standby_names: pg2}
+faults: [{at: 2s, cut: {from: pg1, to: pg2}}, {at: 5s, power_off: pg1}, {at: 6s, promote: pg2}]`,
+    );
+    const times = Array.from({ length: 50 }, (_, i) => 2 + i / 50);
+    const first = times.find((time) => at(time).servers[0]!.waitingCommits > 0)!;
+    expect(steps(first)).toContain('standby waiting');
+    expect(causes(8)).toContain('pg2 has no synchronous standby; commits wait');
+  });
+});
+
 describe('the sampled commit', () => {
+  it('has no standby step if it is asynchronous and no standby is running', () => {
+    const { steps } = small(`${THREE}faults: [{at: 2s, zone_outage: [b, c]}]`);
+    expect(steps(5)).toEqual(['record done', 'flush done', 'acknowledgement done']);
+  });
+
+  it('waits for replay with remote_apply', () => {
+    const { steps } = small(
+      `${THREE}postgresql:
+  {synchronous_standby_names: pg2, synchronous_commit: remote_apply, recovery_min_apply_delay: 2s}`,
+    );
+    expect(steps(1).slice(2)).toEqual(['standby done', 'replay waiting', 'acknowledgement ahead']);
+  });
+
   it('takes half a round trip to a synchronous standby, and half of one back', () => {
     const { at } = small(`${THREE}postgresql: {synchronous_standby_names: pg2}`);
     const [, flush, standby, acknowledged] = at(3).commit!.steps.map(
@@ -122,7 +201,7 @@ describe('the sampled commit', () => {
     );
     const done = ['record done', 'flush done', 'acknowledgement done'];
     expect([4, 6].map(steps)).toEqual([
-      [...done, 'standby waiting'],
+      [...done, 'standby behind'],
       [...done, 'standby failed'],
     ]);
   });
@@ -160,7 +239,9 @@ describe('long transactions', () => {
     expect(off.at(t - 1).longTransactions).toMatchObject([
       { blocksReplay: true, holdsHorizonOn: null },
     ]);
-    expect(on.at(t - 1).longTransactions).toMatchObject([
+    // The report starts at 5 s, and the feedback that carries its xmin is sent at 10 s.
+    expect(on.at(9).longTransactions).toMatchObject([{ holdsHorizonOn: null }]);
+    expect(on.at(11).longTransactions).toMatchObject([
       { blocksReplay: false, holdsHorizonOn: 'pg1' },
     ]);
   });

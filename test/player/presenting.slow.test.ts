@@ -1,6 +1,6 @@
 /** Measures every lesson as Chromium renders it at 1280 by 720, and drives the zoom. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -130,4 +130,34 @@ test('buttons, the wheel, the keyboard and dragging move the view', async () => 
   expect((await box()).x - 360).toBeCloseTo((zoomed.x - 360) * 1.25, 0);
   await svg.press('0');
   expect(await box()).toEqual(fitted);
+});
+
+test('a cropped diagram pans to the slow server until the user moves it', async () => {
+  const [source, exported] = ['cropped.yaml', 'cropped.html'].map((name) => join(folder, name));
+  writeFileSync(
+    source!,
+    `duration: 4s
+servers: {shard: {replicas: 8}}
+shards: {by: modulo, key: aid, servers: [shard]}
+workload: {clients: {app: {count: 2, rate: 20/s, run: select-only}}, pgbench: {scale: 1}}
+faults: [{at: 1s, slow_disk: shard-8}]`,
+  );
+  execFileSync(process.execPath, [PGHERD, 'play', source!, '--export', exported!]);
+  opened = await openPage(browser, pathToFileURL(exported!).href, {
+    viewport: { width: 640, height: 600 },
+  });
+  const { page } = opened;
+  await page.locator('.clock small', { hasText: /^of / }).waitFor();
+  await press(page, 'Present');
+  await press(page, 'Go to the end');
+  const svg = page.locator('svg.t-pannable');
+  const isVisible = async () => {
+    const view = (await svg.boundingBox())!;
+    const box = (await svg.locator('.t-slow .t-box').boundingBox())!;
+    return box.y + box.height <= view.y + view.height && box.x + box.width <= view.x + view.width;
+  };
+  await until(isVisible).toBe(true);
+  for (let i = 0; i < 4; i++) await svg.press('ArrowUp');
+  await press(page, 'Previous frame');
+  expect(await isVisible()).toBe(false);
 });

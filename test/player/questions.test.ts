@@ -27,6 +27,16 @@ async function expectProblem(from: string, to: string, message: string, simulate
   expect(problems.map(formatProblem)).toEqual([expect.stringMatching(`^${place}.*${message}`)]);
 }
 
+it('gives each of several untitled questions its own heading', () => {
+  const question =
+    '{ask: Lost?, choices: [{text: a, right_if: commits.lost > 0}, {text: b, right_if: commits.lost < 1}]}';
+  const text = TEXT.replace(/questions:.*/s, `questions: {one: ${question}, two: ${question}}`);
+  const { scenario, lessons } = packSource({ file, text });
+  expect(lessons.map(({ title }) => title)).toEqual(
+    ['one', 'two'].map((id) => `${scenario.title}: ${id}`),
+  );
+});
+
 describe('the runs of a question', () => {
   it('decide which choice is right', () => {
     const rightIn = (text: string) => rehearsed(text).choices.map(({ isRight }) => isRight);

@@ -28,10 +28,13 @@ export interface Lessons {
 export function resolveLessons(runs: readonly Run[], packed: PackedScenario): Lessons {
   const { scenario, locate } = runs[0]!;
   const findings = new Findings();
-  const lessons = Object.entries(scenario.questions ?? {}).flatMap(([id, question]) => {
+  const questions = Object.entries(scenario.questions ?? {});
+  const untitled = questions.filter(([, { title }]) => title === undefined).length;
+  const lessons = questions.flatMap(([id, question]) => {
     const context = contextFor(runs[0]!, findings);
     const sides = resolveSides(context, ['questions', id, 'sides'], question, runs);
-    return sides ? resolveLesson({ context, sides, packed }, id, question) : [];
+    const title = question.title ?? (untitled > 1 ? `${packed.title}: ${id}` : packed.title);
+    return sides ? resolveLesson({ context, sides, packed }, id, title, question) : [];
   });
   // A number without its unit would silently make another choice right, so it is an error here.
   const problems = [...findings.problems, ...findings.warnings].map((each) => locate(each));
@@ -78,7 +81,7 @@ function resolveSides(
   return null;
 }
 
-function resolveLesson(stage: Stage, id: string, question: Question): Lesson {
+function resolveLesson(stage: Stage, id: string, title: string, question: Question): Lesson {
   const { context, sides, packed } = stage;
   const { setup, watch, chart, explanation, experiment, figures = [], moments = [] } = question;
   const path = ['questions', id];
@@ -88,7 +91,7 @@ function resolveLesson(stage: Stage, id: string, question: Question): Lesson {
     checkFigure(stage, [...path, 'figures', i, 'metric'], metric);
   return {
     id,
-    title: question.title ?? packed.title,
+    title,
     scenario: packed.name,
     question: question.ask,
     choices: question.choices.map(({ text, right_if: texts }, i) => ({

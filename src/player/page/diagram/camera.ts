@@ -1,4 +1,5 @@
 /** Zooms and pans a diagram with the wheel, the pointer and the keyboard, through its viewBox. */
+import type { Rectangle } from '../../../report/topology/layout.ts';
 import type { Point } from '../../../report/topology/route.ts';
 import { type Size, scaleToFit } from './layout.ts';
 
@@ -8,6 +9,8 @@ const LARGEST_SCALE = 4;
 const WHEEL_STEP = 100;
 const PAN_STEP = 60;
 const SHORTEST_DRAG = 4;
+/** In diagram units: the space around a revealed box, which keeps it clear of the zoom buttons. */
+const MARGIN = 26;
 const ARROWS: Readonly<Record<string, Point>> = {
   ArrowLeft: [-1, 0],
   ArrowRight: [1, 0],
@@ -25,6 +28,7 @@ export class Camera {
   /** The point of the diagram at the top left corner of the view. */
   private corner: Point = [0, 0];
   private dragFrom: Point | null = null;
+  private hasUserMoved = false;
 
   constructor(svg: SVGSVGElement) {
     this.svg = svg;
@@ -42,7 +46,7 @@ export class Camera {
   /** Until the user zooms, the content fits `space` but is not drawn smaller than `leastScale`. */
   resize(content: Size, space: Size, leastScale: number): void {
     if (space.width === 0 || space.height === 0) return;
-    if (leastScale !== this.leastScale) this.chosenScale = null;
+    if (leastScale !== this.leastScale) [this.chosenScale, this.hasUserMoved] = [null, false];
     [this.content, this.space, this.leastScale] = [content, space, leastScale];
     this.pan(0, 0);
   }
@@ -56,7 +60,25 @@ export class Camera {
     else if (key === '0') this.zoom(0, centre);
     else if (arrow && this.isCropped) this.pan(arrow[0] * PAN_STEP, arrow[1] * PAN_STEP);
     else return false;
+    this.hasUserMoved = true;
     return true;
+  }
+
+  /**
+   * Pans as little as possible to show each box in turn, so the last one is always visible. Does
+   * nothing once the user has zoomed or panned.
+   */
+  reveal(boxes: readonly Rectangle[]): void {
+    if (this.hasUserMoved || !this.isCropped || boxes.length === 0) return;
+    const { scale, space } = this;
+    const showing = (corner: number, view: number, start: number, length: number) =>
+      Math.min(start - MARGIN, Math.max(corner, start + length + MARGIN - view / scale));
+    for (const { x, y, width, height } of boxes)
+      this.corner = [
+        showing(this.corner[0], space.width, x, width),
+        showing(this.corner[1], space.height, y, height),
+      ];
+    this.pan(0, 0);
   }
 
   private get fittingScale(): number {
@@ -98,6 +120,7 @@ export class Camera {
     const { deltaY, ctrlKey, x, y } = event;
     if (!ctrlKey && !this.isCropped && (deltaY >= 0 || scrollY > 0)) return;
     event.preventDefault();
+    this.hasUserMoved = true;
     const { left, top } = this.svg.getBoundingClientRect();
     const factor = 1 + (ZOOM_STEP - 1) * Math.min(2, Math.abs(deltaY) / WHEEL_STEP);
     this.zoom(deltaY < 0 ? factor : 1 / factor, [x - left, y - top]);
@@ -111,6 +134,7 @@ export class Camera {
     if (Math.abs(dx) + Math.abs(dy) < SHORTEST_DRAG) return;
     this.svg.setPointerCapture(pointerId);
     this.dragFrom = [x, y];
+    this.hasUserMoved = true;
     this.pan(dx, dy);
   }
 }

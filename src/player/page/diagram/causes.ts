@@ -2,11 +2,13 @@
 import { h, type VNode } from 'preact';
 import { counted, formatSeconds } from '../../../kernel/format.ts';
 import { SECOND } from '../../../kernel/time.ts';
-import type { Topology } from '../../../report/topology/model.ts';
+import type { Topology, TopologyNode } from '../../../report/topology/model.ts';
 import type { Frame, LongTransactionFrame, QuorumFrame } from '../../frame-model.ts';
 import { impairmentText } from './slow.ts';
 
 const SEVERITIES = ['alarm', 'warning', 'normal'] as const;
+/** The most members of a collapsed group that are named one by one. */
+const MOST_NAMED = 3;
 
 interface Cause {
   readonly severity: (typeof SEVERITIES)[number];
@@ -27,7 +29,7 @@ export function causesOf(topology: Topology, frame: Frame): Cause[] {
     ...frame.longTransactions.map((each) => transactionText(each, topology, frame)),
   ];
   return [
-    ...frame.quorums.map(quorumCause),
+    ...frame.quorums.map((quorum) => quorumCause(quorum, frame)),
     ...warnings.map((text): Cause => ({ severity: 'warning', text })),
     ...losses(frame),
   ].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -47,12 +49,17 @@ function losses({ isSplitBrain, commitsLost, commitsAtRisk, servers }: Frame): C
     : [];
 }
 
-function quorumCause({ kind, owner, members, reachable, needed, cutOff }: QuorumFrame): Cause {
+function quorumCause(quorum: QuorumFrame, { servers }: Frame): Cause {
+  const { kind, owner, members, reachable, needed, cutOff } = quorum;
+  if (kind === 'standbys' && members.length === 0)
+    return { severity: 'alarm', text: `${owner} has no synchronous standby; commits wait` };
   const name = { dcs: owner, standbys: `${owner}'s standby`, storage: `${owner}'s storage` }[kind];
   const dots = '●'.repeat(reachable.length).padEnd(members.length, '○');
   const count = `${reachable.length} of ${members.length} reachable, ${needed} needed`;
   if (reachable.length < needed) {
-    const effect = kind === 'dcs' ? 'no failover' : 'commits wait';
+    const hasPrimary = servers.some(({ state }) => state === 'primary');
+    const withoutDcs = hasPrimary ? 'no failover' : 'no primary, so no writes, and no failover';
+    const effect = kind === 'dcs' ? withoutDcs : 'commits wait';
     return { severity: 'alarm', text: `${dots} ${name} QUORUM LOST: ${count}; ${effect}` };
   }
   const outside = cutOff.length > 0 ? `; ${cutOff.join(', ')} cut off from it` : '';
@@ -62,10 +69,9 @@ function quorumCause({ kind, owner, members, reachable, needed, cutOff }: Quorum
 
 /** Merges the paths with the same impairment and receivers, and then the two directions. */
 function slowNetworks({ nodes }: Topology, { slowPaths }: Frame): string[] {
-  const labelsOn = (host: string) =>
-    nodes.filter(({ hosts }) => hosts.includes(host)).map(({ label }) => label);
   const listed = (hosts: readonly string[]) =>
-    [...new Set(hosts.flatMap(labelsOn))].sort().join(', ');
+    [...new Set(nodes.flatMap((node) => labelsOn(node, hosts)))].sort().join(', ');
+  const side = (list: string) => (list.includes(', ') ? `(${list})` : list);
   return [...new Set(slowPaths.map(impairmentText))].flatMap((effect) => {
     const paths = slowPaths.filter((path) => impairmentText(path) === effect);
     const senders = new Map<string, string[]>();
@@ -78,9 +84,19 @@ function slowNetworks({ nodes }: Topology, { slowPaths }: Frame): string[] {
       if (from === '' || to === '') return [];
       if (listed(senders.get(from) ?? []) !== to)
         return [`Slow network from ${from} to ${to}: ${effect}`];
-      return from <= to ? [`Slow network between ${from} and ${to}: ${effect} each way`] : [];
+      return from <= to
+        ? [`Slow network between ${side(from)} and ${side(to)}: ${effect} each way`]
+        : [];
     });
   });
+}
+
+/** Names the part of a node that runs on `hosts`: all of it, or some members of a group. */
+function labelsOn(node: TopologyNode, hosts: readonly string[]): string[] {
+  const members = node.members.filter((_, i) => hosts.includes(node.hosts[i]!));
+  if (members.length === node.members.length) return [node.label];
+  if (members.length > MOST_NAMED) return [`${members.length} of ${node.label}`];
+  return members.map((id) => id.replace(/^clients\./, ''));
 }
 
 function transactionText(long: LongTransactionFrame, { edges }: Topology, frame: Frame): string {

@@ -16,6 +16,7 @@ export function commitSteps(frame: Frame | null): VNode {
     flush: 'WAL flush',
     storage: 'storage quorum',
     standby: 'standby flush',
+    replay: 'replay',
     acknowledgement: 'acknowledged',
   };
   const item = (name: string, detail: string, state = '') =>
@@ -25,6 +26,7 @@ export function commitSteps(frame: Frame | null): VNode {
     const details = {
       done: `✓ ${elapsed}`,
       waiting: `waits ${elapsed}`,
+      behind: 'not yet',
       ahead: '…',
       failed: '✗ no',
     };

@@ -8,7 +8,7 @@ import { Camera } from './camera.ts';
 import { partitionWalls } from './cuts.ts';
 import { edgeShapes, liveEdges } from './edges.ts';
 import { bestLayout, leastHeight } from './layout.ts';
-import { nodeShapes } from './nodes.ts';
+import { markedNodes, nodeShapes } from './nodes.ts';
 import { DIAGRAM_CSS } from './style.ts';
 
 export interface DiagramCallbacks {
@@ -67,6 +67,7 @@ export class Diagram {
     const edges = liveEdges(topology, frame);
     this.edges = edges.map(({ edge }) => edge);
     const { shapes } = legend(topology.edges, layout);
+    const nodes = nodeShapes(topology, layout, frame, time, edges);
     const attributes = {
       tabindex: 0,
       role: 'group',
@@ -75,11 +76,12 @@ export class Diagram {
     const next = shape('svg', attributes, [
       shape('g', {}, [...zoneShapes(layout), ...shapes]),
       shape('g', {}, partitionWalls(topology, layout, frame)),
-      shape('g', {}, nodeShapes(topology, layout, frame, time, edges)),
+      shape('g', {}, nodes),
       shape('g', {}, edgeShapes(edges, layout, this.flow)),
     ]);
     patch(this.svg, this.drawn, next);
     this.drawn = next;
+    this.camera.reveal(markedNodes(topology, nodes).map(({ id }) => layout.boxes.get(id)!));
   }
 
   destroy(): void {

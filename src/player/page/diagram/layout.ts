@@ -25,14 +25,15 @@ export function isOneLine({ kind, members }: TopologyNode): boolean {
 
 /**
  * Prefers a layout that fits at full scale, then more lines of text, then one that fills `space`.
- * Of those that must be cropped to reach `leastScale`, it prefers narrow boxes.
+ * Of those that must be cropped to reach `leastScale`, it prefers short and narrow boxes.
  */
 export function bestLayout(topology: Topology, space: Size, leastScale = 0): Layout {
   const ranked = [4, 3, 2].flatMap((notes) =>
     layoutsOf(topology, notes).map((layout) => {
       const scale = scaleToFit(legend(topology.edges, layout), space);
       const area = scale * scale * layout.spacing.nodeWidth;
-      return { layout, notes, scale, area: scale < leastScale ? -area : area };
+      const sign = scale < leastScale ? -1 : 1;
+      return { layout, scale, notes: sign * notes, area: sign * area };
     }),
   );
   ranked.sort(

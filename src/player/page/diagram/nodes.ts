@@ -18,6 +18,24 @@ import { isOneLine } from './layout.ts';
 import { formatRate, type Line, type Look, serverLook } from './server.ts';
 import { slownessOf } from './slow.ts';
 
+/** The CSS classes that mark a node as a cause of trouble, the most severe last. */
+const MARKS = [
+  't-queueing',
+  't-long',
+  't-cancelled',
+  't-no-quorum',
+  't-slow',
+  't-partly-down',
+  't-down',
+  't-split',
+];
+
+/** Returns the nodes that `shapes`, from `nodeShapes`, mark as causes, the most severe last. */
+export function markedNodes({ nodes }: Topology, shapes: readonly Shape[]): TopologyNode[] {
+  const classes = shapes.map(({ attributes }) => String(attributes['class']).split(' '));
+  return MARKS.flatMap((mark) => nodes.filter((_, i) => classes[i]!.includes(mark)));
+}
+
 export function nodeShapes(
   topology: Topology,
   layout: Layout,
@@ -27,7 +45,7 @@ export function nodeShapes(
 ): Shape[] {
   return topology.nodes.map((node) => {
     const box = layout.boxes.get(node.id)!;
-    const slowness = frame && slownessOf(node, edges, frame);
+    const slowness = frame && slownessOf(node, topology, edges, frame);
     const { style, content } = lookOf(node, box, frame, time, slowness);
     const label = content
       .flatMap((each) => (typeof each.content === 'string' ? [each.content] : []))
@@ -62,7 +80,10 @@ function lookOf(
   const problems = node.members.flatMap((id, i) => problemOf(id, node.hosts[i], frame) ?? []);
   if (problems.length === node.members.length) return captioned('t-down', [problems[0]!, 't-bad']);
   if (problems.length > 0)
-    return captioned(role, [`${problems.length} of ${node.members.length} down`, 't-bad']);
+    return captioned(`${role} t-partly-down`, [
+      `${problems.length} of ${node.members.length} down`,
+      't-bad',
+    ]);
   if (node.kind === 'clients') {
     const long = frame.longTransactions.find(({ group }) =>
       node.members.includes(`clients.${group}`),

@@ -8,32 +8,55 @@ import type { LiveEdge } from './edges.ts';
 
 /** Returns a function that gives an edge's impairment in either direction, or null. */
 export function impairmentsOf(
-  { nodes, edges }: Topology,
-  { slowPaths }: Frame,
+  topology: Topology,
+  frame: Frame,
 ): (edge: TopologyEdge) => Impairment | null {
-  if (slowPaths.length === 0) return () => null;
-  const hosts = new Map(nodes.map((node) => [node.id, node.hosts]));
-  // The packets of an endpoint without a process come from the hosts that use it.
-  const sendersOf = (id: string): readonly string[] =>
-    hosts.get(id)!.length > 0
-      ? hosts.get(id)!
-      : edges.filter(({ to }) => to === id).flatMap(({ from }) => sendersOf(from));
-  return (edge) => {
-    const [near, far] = [sendersOf(edge.from), hosts.get(edge.to)!];
-    const joins = (a: string, b: string) => near.includes(a) && far.includes(b);
-    return slowPaths.find(({ from, to }) => joins(from, to) || joins(to, from)) ?? null;
-  };
+  if (frame.slowPaths.length === 0) return () => null;
+  return ({ from, to }) =>
+    impairmentBetween(sendersOf(from, topology), hostsOf(to, topology), frame);
 }
 
-/** Names a node's slow disk, or a degraded link that leads to it; null if it has neither. */
+/**
+ * Names a node's slow disk, or a degraded link that leads to it; null if it has neither. If only
+ * some members of a collapsed group are slow, it counts them.
+ */
 export function slownessOf(
   { id, hosts }: TopologyNode,
+  topology: Topology,
   edges: readonly LiveEdge[],
-  { slowDisks }: Frame,
+  frame: Frame,
 ): string | null {
-  if (hosts.some((host) => slowDisks.includes(host))) return 'slow disk';
-  const slow = edges.find(({ edge, impairment }) => edge.to === id && impairment)?.impairment;
-  return slow ? `slow link ${impairmentText(slow)}` : null;
+  const links = edges.filter(({ edge, impairment }) => edge.to === id && impairment);
+  const senders = links.flatMap(({ edge }) => sendersOf(edge.from, topology));
+  const slow = hosts.filter(
+    (host) => frame.slowDisks.includes(host) || impairmentBetween(senders, [host], frame),
+  );
+  if (slow.length === 0) return null;
+  if (slow.length < hosts.length) return `${slow.length} of ${hosts.length} slow`;
+  if (hosts.every((host) => frame.slowDisks.includes(host))) return 'slow disk';
+  return `slow link ${impairmentText(links[0]!.impairment!)}`;
+}
+
+function hostsOf(id: string, { nodes }: Topology): readonly string[] {
+  return nodes.find((node) => node.id === id)!.hosts;
+}
+
+/** The packets of an endpoint without a process come from the hosts that use it. */
+function sendersOf(id: string, topology: Topology): readonly string[] {
+  const hosts = hostsOf(id, topology);
+  if (hosts.length > 0) return hosts;
+  return topology.edges
+    .filter(({ to }) => to === id)
+    .flatMap(({ from }) => sendersOf(from, topology));
+}
+
+function impairmentBetween(
+  near: readonly string[],
+  far: readonly string[],
+  { slowPaths }: Frame,
+): Impairment | null {
+  const joins = (a: string, b: string) => near.includes(a) && far.includes(b);
+  return slowPaths.find(({ from, to }) => joins(from, to) || joins(to, from)) ?? null;
 }
 
 /** Formats an impairment as `+50 ms, 2% loss`. */
