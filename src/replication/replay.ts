@@ -8,6 +8,7 @@
  */
 import { DAEMON } from '../hardware/cores/cores.ts';
 import { type Nanoseconds, type Process, Signal, Watermark } from '../kernel/index.ts';
+import { Queue } from '../kernel/queue.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import { CPU } from '../postgres/waits.ts';
 import type { Instance } from './instance.ts';
@@ -22,7 +23,9 @@ export class Replay {
   /** Null on a server that has never been a standby and never had one. */
   redo: Redo | null = null;
   private readonly instance: Instance;
-  private feedbackReported: Lsn = 0;
+  /** The ends of the received remote_apply commits that replay has not reached, in order. */
+  private feedbackDue = new Queue<Lsn>();
+  private lastDue: Lsn = 0;
   /** Fires when a paused replay resumes; null while replay is not paused. */
   private resumed: Signal | null = null;
 
@@ -42,8 +45,17 @@ export class Replay {
   beginAt(position: Lsn): void {
     this.position = new Watermark(this.instance.server.context.sim, position);
     this.receipt.restart(position);
-    this.feedbackReported = position;
+    this.feedbackDue = new Queue();
+    const { applyFeedbackLsn } = this.instance.server.wal;
+    if (applyFeedbackLsn > position) this.reportAt(applyFeedbackLsn);
     this.resumed = null;
+  }
+
+  /** Forces a reply once replay reaches `lsn`, as xact_redo_commit does for remote_apply. */
+  reportAt(lsn: Lsn): void {
+    if (lsn < this.lastDue) this.feedbackDue = new Queue(); // a new timeline has cut the WAL
+    this.feedbackDue.push(lsn);
+    this.lastDue = lsn;
   }
 
   /** pg_wal_replay_pause() and pg_wal_replay_resume(). WAL is still received during a pause. */
@@ -111,11 +123,10 @@ export class Replay {
     this.position.advance(lsn);
     logical?.nudge();
     server.context.events.replayed.emit(server.index, lsn);
-    const { applyFeedbackLsn } = server.wal;
-    if (applyFeedbackLsn > this.feedbackReported && applyFeedbackLsn <= lsn) {
-      this.feedbackReported = applyFeedbackLsn;
-      receiver?.forceReply();
-    }
+    const { feedbackDue } = this;
+    const due = feedbackDue.length;
+    while (feedbackDue.length > 0 && feedbackDue.first! <= lsn) feedbackDue.shift();
+    if (feedbackDue.length < due) receiver?.forceReply();
     server.checkpointer.replayed(lsn);
   }
 }

@@ -237,6 +237,7 @@ export class WalReceiver {
     wal.branch = message.branch;
     if (message.applyFeedbackLsn > wal.applyFeedbackLsn) {
       wal.applyFeedbackLsn = message.applyFeedbackLsn;
+      this.instance.replay.reportAt(message.applyFeedbackLsn);
     }
     return true;
   }
