@@ -43,7 +43,10 @@ const experiment = section('an experiment', {
 });
 
 export const question = section('a question', {
-  title: optional(sentence, "the heading of the lesson; default the scenario's title"),
+  title: optional(
+    sentence,
+    "the heading of the lesson; default the scenario's title, with the id if several have none",
+  ),
   sides: optional(
     z.array(text).min(1, 'needs a variant, or base').max(2, 'the player shows at most two sides'),
     'one or two variants to play, each under its title; default base',
