@@ -56,6 +56,12 @@ describe('the short report', () => {
     expect(answer(11)).not.toContain('longest');
   });
 
+  it('shows the gap that a check fails on, however short', () => {
+    const slo = [compared('outage.write < 50ms', 0.08, 0.05, false)];
+    const failed = run({ metrics: { 'outage.write': 0.08 }, slo, verdict: 'failed' });
+    expect(brief(failed)).toMatch(/write downtime \(RTO\) +80(\.0)? ms/);
+  });
+
   it('gives each of two variants its own loss', () => {
     const runs = [800, 160].map((lost, i) =>
       run({ variant: `v${i}`, metrics: { 'commits.lost': lost } }),
@@ -252,10 +258,13 @@ workload:
 ${more}`)[0];
 
   it('whose pool fills during a fault names both, and shows normal running', () => {
-    const fault = 'faults: [{at: 5s, for: 4s, slow_disk: {target: pg1, fsync: 200ms}}]';
+    const fault = `faults:
+  - {at: 0s, clock_jump: {target: pg1, by: 1s}}
+  - {at: 5s, for: 4s, slow_disk: {target: pg1, fsync: 200ms}}`;
     const result = pooled('{builtin: simple-update}', fault);
     expect(explanation(result, false)).toMatch(/full pool.* 5(\.0+)? s: the disk of pg1/);
     expect(prose(result)).toMatch(/write p99, normal running [\d.]+ ms/);
+    expect(prose(result)).toMatch(/write latency \(p99\) is [\d.]+ s\b/);
     expect(prose(result)).toContain('full for part of the run');
     expect(prose(pooled('{builtin: simple-update}'))).not.toContain('full');
   });

@@ -30,10 +30,10 @@ export function isSlowedByFault({ metrics, periods }: RunResult): boolean {
 export function withoutOrdinaryGaps(run: RunResult): Record<string, number> {
   const isOrdinary = (operation: 'read' | 'write') => {
     const name = `outage.${operation}`;
-    if (!isDisrupted(run)) {
-      const isChecked = checksOf(run).some(({ text }) => text.includes(name));
-      return isChecked ? isOrdinaryGap(run.metrics, name) : isHarmlessGap(run, operation);
-    }
+    const checks = checksOf(run).filter(({ text }) => text.includes(name));
+    if (checks.some(({ holds }) => !holds)) return false;
+    if (!isDisrupted(run))
+      return checks.length > 0 ? isOrdinaryGap(run.metrics, name) : isHarmlessGap(run, operation);
     return isOrdinaryGap(run.metrics, name, SHORTEST_PAUSE) && downtimeOf(run, operation) === null;
   };
   const gaps = (['read', 'write'] as const).filter(isOrdinary);

@@ -42,10 +42,12 @@ function downtimeCause(run: RunResult): string[] {
   const seconds = (outage: Outage) => lengthOf(outage) ?? Number.MAX_VALUE;
   const [outage] = outages.toSorted((a, b) => seconds(b) - seconds(a));
   const [gap] = downtimesOf(run).toSorted((a, b) => b.until - b.from - (a.until - a.from));
+  const hasEnded = !outage || lengthOf(outage) !== null;
   const isElsewhere =
     gap && (!outage || outage.at > gap.until || outage.at + seconds(outage) < gap.from);
   const isWait = outage?.kind === 'confirmation' || outage?.kind === 'storage';
-  const fault = isElsewhere ? faultBefore(run, gap.from) : isWait && faultBefore(run, outage.at);
+  const fault =
+    hasEnded && (isElsewhere || isWait) && faultBefore(run, isElsewhere ? gap.from : outage!.at);
   if (fault) {
     const subject = isElsewhere ? 'The longest downtime' : `The outage (${titleOf(outage!)})`;
     return [`${subject} follows this at ${formatSeconds(fault.t)}: ${fault.text}.`];
@@ -53,15 +55,16 @@ function downtimeCause(run: RunResult): string[] {
   return outage ? [`The ${outages.length > 1 ? 'longest ' : ''}outage ${mainPhase(outage)}.`] : [];
 }
 
-/** Returns the last start or end of a fault by that second, or else the first one after it. */
+/** Returns the last start or end of a fault by that second; of simultaneous ones, the first. */
 function faultBefore(run: RunResult, second: number): RunEvent | undefined {
   const faults = faultsOf([run]);
-  const last = faults.findLast(({ t }) => t <= second + LAST_SUCCESS) ?? faults[0];
+  const last = faults.findLast(({ t }) => t <= second + LAST_SUCCESS);
   return faults.find(({ t }) => t === last?.t);
 }
 
 function latencyCause(run: RunResult): string[] {
-  const [fault] = isSlowedByFault(run) ? faultsOf([run]) : [];
+  const normalUntil = isSlowedByFault(run) ? run.periods!.before!.until : Number.POSITIVE_INFINITY;
+  const fault = faultsOf([run]).find(({ t }) => t >= normalUntil);
   const holding = !fault && hasFullPool(run) ? idleInTransaction(run.metrics) : [];
   if (holding.length > 0) return holding;
   const [wait] = busyShares(run.metrics);

@@ -167,9 +167,11 @@ function speedSpreads(
   isExplained: boolean,
 ): Spread[] {
   const figureOf = (metric: string) => figures.find((each) => each.metric === metric);
+  // Without downtime, only the figures of the whole run show that a fault slowed the clients.
+  const hasDowntime = columns.some(({ runs }) => runs.some(({ periods }) => periods?.during));
   const inNormalRunning = (topic: Topic): Topic => {
     const metric = inPeriod('before', topic.metric);
-    return figureOf(metric) ? { ...topic, metric } : topic;
+    return hasDowntime && figureOf(metric) ? { ...topic, metric } : topic;
   };
   const spreads = (topics: readonly Topic[]) =>
     topics.flatMap((each) => spreadOf(inNormalRunning(each), columns));

@@ -110,7 +110,7 @@ export function missedAsWritten({ slo, peaks }: Plan): ComparisonResult[] {
   return slo.filter(isSteady).flatMap((check) => {
     const results = peaks.map(({ baseline }): ComparisonResult => {
       const { text, left, right, holds } = evaluate(check, (name) => baseline.result.metrics[name]);
-      return { text, left, right, holds };
+      return decidedIn(baseline, check, { text, left, right, holds });
     });
     const decided = results.filter(isObserved).sort(worstFirst);
     return missedOf(isAboutThroughput(check) ? decided.slice(-1) : decided.slice(0, 1));
