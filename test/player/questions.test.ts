@@ -29,7 +29,8 @@ async function expectProblem(from: string, to: string, message: string, simulate
 
 it('gives each of several untitled questions its own heading', () => {
   const question =
-    '{ask: Lost?, choices: [{text: a, right_if: commits.lost > 0}, {text: b, right_if: commits.lost < 1}]}';
+    '{ask: Lost?, choices: [{text: a, right_if: commits.lost > 0}, ' +
+    '{text: b, right_if: commits.lost < 1}]}';
   const text = TEXT.replace(/questions:.*/s, `questions: {one: ${question}, two: ${question}}`);
   const { scenario, lessons } = packSource({ file, text });
   expect(lessons.map(({ title }) => title)).toEqual(

@@ -24,10 +24,11 @@ export function poolLoads(metrics: Metrics): PoolLoad[] {
     const own = read(metrics, name);
     if (own.value('servers.max') === null) return [];
     const [utilization, busy] = [own.value('utilization'), own.value('busy.mean')];
+    const most = own.value('busy.max');
     return {
       name,
       utilization,
-      peakUtilization: utilization && busy ? (utilization * own.amount('busy.max')) / busy : null,
+      peakUtilization: utilization && busy && most ? (utilization * most) / busy : null,
       cpu: own.amount('cpu.utilization'),
       waiting: value,
       wait: own.value('wait.mean'),

@@ -141,7 +141,7 @@ function harmSpreads({ columns, figures }: ResultTable): Spread[] {
   const occurring = DOWNTIMES.filter(occurs);
   const firsts = columns.flatMap((column) => {
     const own = occurring.filter(({ metric }) => showsHarm(metric, column.runs));
-    const lengths = own.map(({ metric }) => column.value(metric) ?? 0);
+    const lengths = own.map(({ metric }) => column.value(metric)!);
     return own.filter((_, i) => lengths.slice(0, i).every((s) => lengths[i]! > MUCH_LONGER * s));
   });
   const grave = spreads([SPLIT_BRAIN, ...occurring.filter((each) => firsts.includes(each))]);
