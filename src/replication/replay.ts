@@ -1,10 +1,12 @@
 /**
  * A standby's startup process, which replays flushed WAL in order on one core (xlogrecovery.c).
  *
- * Replay costs CPU time per record and per byte; `redo.ts` handles pages, conflicts and delays. A
- * remote_apply commit is reported as soon as it is replayed, and the upstream also gets a reply
- * when replay catches up (`wal-source.ts`). The checkpointer receives the replay position for
- * restartpoints.
+ * Replay costs CPU time per record and per byte; `redo.ts` handles pages, conflicts and delays.
+ * Replayed remote_apply commits are reported when replay has to wait, or has reached the newest of
+ * them. Postgres asks for a reply at each one, so here a commit can also wait for those behind it
+ * in a busy replay; that matches the latencies in test/published/synchronous-commit.test.ts. The
+ * upstream also gets a reply when replay catches up (`wal-source.ts`). The checkpointer receives
+ * the replay position for restartpoints.
  */
 import { DAEMON } from '../hardware/cores/cores.ts';
 import { type Nanoseconds, type Process, Signal, Watermark } from '../kernel/index.ts';
@@ -26,6 +28,7 @@ export class Replay {
   /** The ends of the received remote_apply commits that replay has not reached, in order. */
   private feedbackDue = new Queue<Lsn>();
   private lastDue: Lsn = 0;
+  private isReplyDue = false;
   /** Fires when a paused replay resumes; null while replay is not paused. */
   private resumed: Signal | null = null;
 
@@ -51,7 +54,7 @@ export class Replay {
     this.resumed = null;
   }
 
-  /** Forces a reply once replay reaches `lsn`, as xact_redo_commit does for remote_apply. */
+  /** Asks for a reply after replay reaches `lsn`, as xact_redo_commit does for remote_apply. */
   reportAt(lsn: Lsn): void {
     if (lsn < this.lastDue) this.feedbackDue = new Queue(); // a new timeline has cut the WAL
     this.feedbackDue.push(lsn);
@@ -79,6 +82,7 @@ export class Replay {
         else yield* source.fetchMore(from);
         time.wait.now(CPU);
       } else if (this.resumed !== null) {
+        this.replyIfDue();
         time.wait.now(RECOVERY_PAUSE);
         yield this.resumed.wait();
         time.wait.now(CPU);
@@ -92,6 +96,7 @@ export class Replay {
         time.served();
         while (!redo.apply(to)) {
           if (redo.before > this.position.value) this.reach(redo.before);
+          this.replyIfDue();
           yield* redo.clear(flushed);
         }
         if (redo.owed > 0) yield* redo.chargeCpu();
@@ -119,15 +124,22 @@ export class Replay {
   }
 
   private reach(lsn: Lsn): void {
-    const { server, receiver, logical } = this.instance;
+    const { server, logical } = this.instance;
     this.position.advance(lsn);
     logical?.nudge();
     server.context.events.replayed.emit(server.index, lsn);
     const { feedbackDue } = this;
-    const due = feedbackDue.length;
-    while (feedbackDue.length > 0 && feedbackDue.first! <= lsn) feedbackDue.shift();
-    if (feedbackDue.length < due) receiver?.forceReply();
+    while (feedbackDue.length > 0 && feedbackDue.first! <= lsn) {
+      feedbackDue.shift();
+      this.isReplyDue = true;
+    }
+    if (feedbackDue.length === 0) this.replyIfDue();
     server.checkpointer.replayed(lsn);
+  }
+
+  private replyIfDue(): void {
+    if (this.isReplyDue) this.instance.receiver?.forceReply();
+    this.isReplyDue = false;
   }
 }
 
