@@ -1,11 +1,16 @@
-import { describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { Random } from '../../src/kernel/random.ts';
 import { loadScenario } from '../../src/run/index.ts';
 import { sampleOf } from '../helpers/sample.ts';
 import { examples, strays } from './support.ts';
 
 // The YAML parser reads the environment for every token, and a plain copy is faster to read.
-process.env = { ...process.env };
+const { env } = process;
+process.env = { ...env };
+// Later files share this process, and vi.stubEnv deletes variables only from the original.
+afterAll(() => {
+  process.env = env;
+});
 
 const FRAGMENTS = [
   ...['null', '[]', '{}', '-1', '1e400', '.nan', '~', '"', '{', '[', '&a ', '*a', '!!int ', '\n'],
