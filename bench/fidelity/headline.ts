@@ -18,12 +18,13 @@ export function withHeadlines(readme: string, report: string): string {
   return text;
 }
 
-/** Replaces cells, numbered from 1, of the row that starts with `label`, and keeps their widths. */
+/** Replaces cells, numbered from 1, of the row whose first cell is `label`, and keeps their widths. */
 function withCells(text: string, label: string, cells: Readonly<Record<number, string>>): string {
   const changed = (cell: string, i: number) =>
     cells[i] ? ` ${cells[i]} `.padEnd(cell.length) : cell;
   return text
     .split('\n')
-    .map((line) => (line.startsWith(`| ${label}`) ? line.split('|').map(changed).join('|') : line))
+    .map((line) => line.split('|'))
+    .map((row) => (row[1]?.trim() === label ? row.map(changed) : row).join('|'))
     .join('\n');
 }

@@ -15,4 +15,6 @@ test('the headline figures are the medians of the overview', () => {
   expect(withHeadlines(table(...Array(6).fill('0%')), report)).toBe(
     table('42%', '11%', '8.0%', '2.5%', 'not run', '1.5%'),
   );
+  const other = '| CPU-bound throughput, capacity, size | Roughly |';
+  expect(withHeadlines(other, report)).toBe(other);
 });

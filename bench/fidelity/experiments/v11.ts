@@ -58,7 +58,7 @@ export const v11: Experiment = {
 /** V11b: many repeats of V11, with a chosen etcd leader. */
 export const v11b: Experiment = {
   name: 'V11b',
-  title: 'Many repeats of V11, on another host',
+  title: 'Many repeats of the failovers, on another host',
   differences: [
     ...processors('Four'),
     'The agents had seen etcd members fail before, so three in four primaries used the member ' +
