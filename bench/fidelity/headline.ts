@@ -18,7 +18,7 @@ export function withHeadlines(readme: string, report: string): string {
   return text;
 }
 
-/** Replaces cells, numbered from 1, of the row whose first cell is `label`, and keeps their widths. */
+/** Replaces cells, numbered from 1, in the row named `label`, and keeps their widths. */
 function withCells(text: string, label: string, cells: Readonly<Record<number, string>>): string {
   const changed = (cell: string, i: number) =>
     cells[i] ? ` ${cells[i]} `.padEnd(cell.length) : cell;
