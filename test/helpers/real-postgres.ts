@@ -13,10 +13,12 @@ import {
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const DEBIAN = '/usr/lib/postgresql';
 const PROGRAMS = ['initdb', 'pg_ctl', 'psql', 'pgbench', 'pg_dump', 'pg_basebackup'];
 const SUPERUSER = 'postgres';
+const STANDBY_TIMEOUT_MS = 60_000;
 
 /** PGHERD_TEST_PG_BIN if it is set, else Debian's newest version, else the first one on PATH. */
 export function findBinaries(): string {
@@ -118,13 +120,26 @@ export class RealPostgres {
     return server;
   }
 
-  /** Starts a streaming standby of this server under an application name. */
+  /**
+   * Starts a streaming standby of this server under an application name, and waits for its first
+   * reply. Until then, pg_stat_replication cannot tell it from a receiver that replays nothing.
+   */
   async startStandby(name: string, core: number | null = null): Promise<RealPostgres> {
     const standby = new RealPostgres(await freePort(), core);
     const source = `${this.url('postgres')}?application_name=${name}`;
     standby.boot({}, () => {
       standby.run('pg_basebackup', ['-d', source, '-D', standby.data, '-R', '-N', '-c', 'fast']);
     });
+    const replied = `SELECT count(replay_lsn) FROM pg_stat_replication
+      WHERE application_name = '${name}' AND state = 'streaming'`;
+    const deadline = Date.now() + STANDBY_TIMEOUT_MS;
+    while (this.sql('postgres', replied) === '0') {
+      if (Date.now() > deadline) {
+        standby.stop();
+        throw new Error(`The standby ${name} did not start streaming.`);
+      }
+      await sleep(50);
+    }
     return standby;
   }
 

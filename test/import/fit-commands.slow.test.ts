@@ -20,8 +20,6 @@ test('each standby of the scenario is found by its name, in any order of the URL
     servers[name] = await pg1.startStandby(name);
     onTestFinished(() => servers[name].stop());
   }
-  const streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'";
-  await expect.poll(() => pg1.sql('postgres', streaming), { timeout: 60_000 }).toBe('2');
   /** Runs the same statement on each server, and returns the sources in the order of `calls`. */
   const drive = (calls) => [
     ...Object.entries(calls).map(([name, count]) => {

@@ -261,8 +261,6 @@ describe('a server that shows only a part', { timeout: TIMEOUT }, () => {
   test('without pg_stat_statements gives its standby, and placeholders', async () => {
     const standby = await server.startStandby('east');
     try {
-      const streaming = "SELECT count(*) FROM pg_stat_replication WHERE application_name = 'east'";
-      await expect.poll(() => server.sql('postgres', streaming), { timeout: 60_000 }).toBe('1');
       const { stdout, stderr } = await work.pgherd('import', server.url('library_copy', MONITOR));
       expect(stderr).toContain('CREATE EXTENSION pg_stat_statements');
       expect(stderr).toContain('placeholders');
