@@ -71,6 +71,20 @@ size: {instances: r6gd.large, replicas: 2, pool_sizes: 4,
   expect(renderSizing(sizing, plainStyle())).toContain(`nearest miss: ${sizing.nearestMiss.label}`);
 }, 300_000);
 
+test.each([
+  ['local', false],
+  ['rds', false],
+  ['aurora', true],
+  ['neon', true],
+  ['alloydb', true],
+])('a winner on %s storage has the error of that storage', async (storage, isSeparated) => {
+  const { winner, warnings } = await size(
+    scenarioWith(10, `slo: [latency.p99 < 1s]\nsize: {instances: r6g.large, storage: ${storage}}`),
+  );
+  expect(winner.cpuError.regime === 'separated-storage').toBe(isSeparated);
+  expect(warnings.some((text) => text.includes('separated storage'))).toBe(isSeparated);
+});
+
 /** Every transaction takes 20 ms of CPU time, on any instance type. */
 const cpuBound = (clients, rest) => `
 duration: 10s

@@ -50,7 +50,6 @@ const AURORA: Hosting = {
   sells: (instance) => isClass(instance) && AURORA_CLASSES.test(instance.name),
   sizesBuffers: true,
   classPrefix: 'db.',
-  isTooFastAtSaturation: true,
   manage({ values }) {
     values['aurora'] ??= {};
   },

@@ -19,7 +19,6 @@ const design: Design = {
     replacesHostAfter: 10 * SECOND,
     // Neon's manual, "High availability", gives 1 to 10 minutes.
     leavesZoneAfter: 330 * SECOND,
-    isTooFastAtSaturation: true,
     manage({ servers, primary }) {
       mapAt(servers, primary)['storage'] ??= { kind: 'neon' };
     },

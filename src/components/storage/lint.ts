@@ -34,7 +34,8 @@ function warningsOf(volume: Volume, title: string, scenario: Scenario): Finding[
       ? [
           at(
             `peak throughput on ${title} storage is uncertain: its CPU costs are fitted to a ` +
-              'few published write benchmarks of Aurora and Neon (docs/hardware.md)',
+              'few published write benchmarks of Aurora and Neon ' +
+              '(docs/reference/managed-services.md)',
           ),
         ]
       : []),

@@ -171,8 +171,6 @@ export interface Hosting {
   readonly replacesHostAfter?: number;
   /** The nanoseconds after which it starts the server of a failed zone in another, if it does. */
   readonly leavesZoneAfter?: number;
-  /** Set if the model's throughput at saturation is known to be too high. */
-  readonly isTooFastAtSaturation?: true;
   /** A second tariff, which the metrics `cost.*` of the usual one may show to be cheaper. */
   readonly tariff?: { isCheaper(cost: Reading): boolean; choose(wiring: Wiring): void };
 }

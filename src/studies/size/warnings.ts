@@ -1,5 +1,4 @@
 /** Says what limits the trust in a search's result, and what the winner gives up. */
-import { hostingOf } from '../../components/wiring/catalog.ts';
 import { findDisk } from '../../hardware/presets/disks.ts';
 import { formatBytes, formatPercent } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
@@ -16,9 +15,6 @@ import { isOpenLoop } from './requirements.ts';
 import type { SizedCandidate, Winner } from './result.ts';
 import { MOST_CONFIRMATIONS } from './search.ts';
 import { COMMIT_LEVELS, hasDisk } from './space.ts';
-
-/** Published peaks of Aurora and Neon are as low as this share of the simulated ones. */
-const SEPARATED_PEAK = 1 / 3;
 
 export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warning[] {
   const { current, requirements } = plan;
@@ -120,9 +116,8 @@ export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warn
 /** Says what the written candidate gives up, and what its run warned of. */
 export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candidate): Warning[] {
   const { run, result } = confirmed![0]!;
-  const { choice, load } = winner;
+  const { choice, cpuError } = winner;
   const { instance, disk, memoryBytes } = machineOf(run, plan.current.primary.name);
-  const isSeparated = hostingOf(choice.storage).isTooFastAtSaturation === true;
   const { cycleShare = 1 } = winner.confirmation ?? {};
   const isEphemeral =
     instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
@@ -136,12 +131,10 @@ export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candid
     ),
     ...tradeOffs(plan, winner),
     ...warnIf(
-      isSeparated,
+      cpuError.regime === 'separated-storage',
       { code: 'model-limit' },
-      'Aurora and Neon are two to three times too fast at saturation in the model' +
-        (load!.cpu > SEPARATED_PEAK
-          ? `, which ${formatPercent(load!.cpu)} CPU does not allow for`
-          : ''),
+      'the CPU costs of separated storage are fitted to a few published write benchmarks of ' +
+        'Aurora and Neon; benchmark the service with your own load before you buy',
     ),
     ...warnIf(
       isEphemeral && choice.replicas === 0,
