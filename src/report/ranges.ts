@@ -95,7 +95,7 @@ export function closeCallNotes(calls: readonly CloseCall[], runs: readonly Range
 }
 
 function gapText(factor: number): string {
-  return factor < 2 ? formatPercent(factor - 1) : `${formatNumber(significant(factor, 2))}×`;
+  return factor < 2 ? formatPercent(factor - 1) : `${formatNumber(factor)}×`;
 }
 
 /** Returns the short name of each variant, in the order of `runs`. */
