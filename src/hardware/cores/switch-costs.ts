@@ -69,9 +69,9 @@ const CACHE_FILL = 164 * MICROSECOND;
 /**
  * A switch directly costs 1 to 3 us (registers, the scheduler, the TLB). Half of an L2 cache is
  * 8,192 lines or 82 us of fetching, which takes other processes 250 us if they fetch a third of the
- * time. Postgres took 1.55 to 1.9 times its user time when each message found an idle, partly cold
- * core (reports/fidelity.md), so the default is twice when fully cold. Waking an idle core took
- * about 15 us on that virtual machine and cooled its caches; neither is charged unless calibrated.
+ * time. On the reference host, Postgres took 1.55 to 1.9 times its user time when each message
+ * found an idle, partly cold core, so the default is twice when fully cold. Waking an idle core
+ * took about 15 us there and cooled its caches; neither is charged unless calibrated.
  */
 export const LINUX_SWITCHING: SwitchCosts = {
   ...FREE_SWITCHING,
