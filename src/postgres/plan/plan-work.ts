@@ -57,6 +57,8 @@ export type Reaches = (slots: Slots, values: PlanValues) => readonly Access[];
 
 export interface SequentialNode extends ScanNode {
   readonly kind: 'sequential';
+  /** A LockRows node above locks the rows. */
+  readonly isLocked?: true;
   /** The fraction of rows that pass the filter. */
   readonly share: number;
   /** For a distributed table: the part of it that the task's shard is. */

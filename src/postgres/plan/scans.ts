@@ -49,7 +49,7 @@ export function* runSequential(run: PlanRunner, node: SequentialNode, sink: Sink
     if (blocks === null) return false;
   }
   const nextRow = rowsByPage(table);
-  const nextLive = liveRowsOf(table);
+  const nextLive = node.isLocked ? oldestRowsOf(table) : liveRowsOf(table);
   const found = node.only?.(run.slots, run.plan.values);
   const within = slice ? found?.map((each) => (each.index < 0 ? { ...each, slice } : each)) : found;
   const only = within && rowsByBlock(table, within, slice && [start, end]);
@@ -92,6 +92,18 @@ function liveRowsOf({ front, heap }: Table): (row: number) => number {
   return (row) => {
     next = Math.max(row, next) + 1;
     return next - 1;
+  };
+}
+
+/** Returns each live row in turn. A guessed row may be deleted, or leave a queue's head behind. */
+function oldestRowsOf({ front, heap }: Table): () => number {
+  front.follow(heap);
+  let next = front.end;
+  // Keys that were never used look like deleted rows, and may be too many to walk.
+  let deleted = heap.dead + heap.removed - next;
+  return () => {
+    for (; deleted > 0 && next < heap.nextRow && heap.rows.blockOf(next) < 0; deleted--) next++;
+    return next++;
   };
 }
 

@@ -55,10 +55,25 @@ export interface RowLockWords {
   readonly locked: 'wait' | 'error' | 'skip';
 }
 
+function startsRowLock(token: Token, at: number, tokens: readonly Token[]): boolean {
+  return isWord(token, 'for') && isWord(tokens[at + 1], 'update', 'no', 'share', 'key');
+}
+
+/** Returns the tokens of the query or subquery that locks rows; none if several do. */
+export function lockingQueryOf({ tokens }: PlannedStatement): Pick<PlannedStatement, 'tokens'> {
+  const at = tokens.findIndex(startsRowLock);
+  if (at < 0 || at !== tokens.findLastIndex(startsRowLock)) return { tokens: [] };
+  const opened: number[] = [];
+  for (const [i, { text }] of tokens.entries()) {
+    if (text === '(') opened.push(i);
+    const start = text === ')' ? opened.pop()! : i;
+    if (start < at && at < i) return { tokens: tokens.slice(start + 1, i) };
+  }
+  return { tokens };
+}
+
 export function rowLockWords({ tokens }: Pick<PlannedStatement, 'tokens'>): RowLockWords {
-  const at = tokens.findLastIndex(
-    (token, i) => isWord(token, 'for') && isWord(tokens[i + 1], 'update', 'no', 'share', 'key'),
-  );
+  const at = tokens.findLastIndex(startsRowLock);
   const words = tokens.slice(at + 1).map(({ value }) => value);
   const strength = ['update', 'no key update', 'share', 'key share'].find(
     (each) => words.slice(0, each.split(' ').length).join(' ') === each,
@@ -128,7 +143,7 @@ export function mergeActions({ tokens }: PlannedStatement): MergeAction[] {
 }
 
 /** Returns the top-level LIMIT and OFFSET, if they are numbers. */
-export function limitWords({ tokens }: PlannedStatement): {
+export function limitWords({ tokens }: Pick<PlannedStatement, 'tokens'>): {
   readonly limit: number | null;
   readonly offset: number | 'unknown';
 } {

@@ -1,7 +1,7 @@
 /** How many rows a Limit node skips and returns. */
 import type { Environment } from '../../script/pgbench/functions.ts';
-import type { PlanNode } from '../plan.ts';
-import { limitWords } from '../statement-clauses.ts';
+import { childrenOf, type PlanNode } from '../plan.ts';
+import { limitWords, lockingQueryOf } from '../statement-clauses.ts';
 import type { PlannedStatement } from '../statements.ts';
 import { operandOf } from './conditions.ts';
 
@@ -19,7 +19,10 @@ export interface Limit {
 /** Where the count is unknown, the planner's estimate of the node's rows stands for it. */
 export function limitOf(node: PlanNode, isOutermost: boolean, statement: PlannedStatement): Limit {
   const estimate = node['Plan Rows'];
-  const words = isOutermost ? limitWords(statement) : { limit: null, offset: 0 };
+  // The estimate is below the LIMIT for a job queue that is nearly empty when it is planned.
+  const isLocking = childrenOf(node)[0]?.['Node Type'] === 'LockRows';
+  const query = isLocking ? lockingQueryOf(statement) : isOutermost ? statement : { tokens: [] };
+  const words = limitWords(query);
   const expressionOf = (text: string) => {
     const operand = operandOf(text, statement.parameters);
     return operand.kind === 'number' ? operand.expression : null;

@@ -267,7 +267,8 @@ export class PlanColumns {
   ): string | undefined {
     const below = child.Output ?? [];
     const named = below.filter((text) => lastName(text) === column);
-    if (named.length === 1) return named[0];
+    // A locking subquery lists ctid a second time, for LockRows.
+    if (new Set(named).size === 1) return named[0];
     const own = scan.Output ?? [];
     const at = own.findIndex((text) => lastName(text) === column);
     return own.length === below.length && at >= 0 ? below[at] : undefined;

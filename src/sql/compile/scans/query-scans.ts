@@ -13,6 +13,7 @@ import { distinctReaches, entriesOf, spreadFrom } from '../../script/template.ts
 import { childrenOf, nodesOf, type PlanNode, selectivityFactorOf } from '../plan.ts';
 import { ginQuery } from '../tables/gin-keys.ts';
 import type { PlannedTable } from '../tables/planned-tables.ts';
+import { lockedScans } from '../writes/changes.ts';
 import { rowLocksOf } from '../writes/row-locks.ts';
 import { scannedColumnsOf } from './column-uses.ts';
 import { type Condition, columnsIn, conditionsOf, elementsOf, operandOf } from './conditions.ts';
@@ -73,6 +74,7 @@ export class ScanCompiler {
         return {
           kind: 'sequential',
           ...(table.share && { slice }),
+          ...(!table.share && this.isLocked(node) && { isLocked: true }),
           ...common,
           share,
           scannedColumns: scannedColumnsOf(this.root, node, table),
@@ -108,6 +110,11 @@ export class ScanCompiler {
         return { kind: 'index', ...common, ...sized, kept, reaches: backward };
       }
     }
+  }
+
+  private isLocked(scan: PlanNode): boolean {
+    const locks = nodesOf(this.root).filter((node) => node['Node Type'] === 'LockRows');
+    return locks.some((node) => lockedScans(node, this.context).includes(scan));
   }
 
   /** Lets the rows that pass the filter of an index scan follow the size of a skewed value. */

@@ -17,7 +17,8 @@ import { childrenOf, nodesOf, type PlanNode } from '../plan.ts';
 import type { PlannedStatement } from '../statements.ts';
 import type { CatalogTable } from '../tables/catalog.ts';
 import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
-import { locking, locksOf, modifying } from '../writes/changes.ts';
+import { locking, locksOf, modifying, withRowOf } from '../writes/changes.ts';
+import { type LockingSubquery, lockingSubqueryOf } from '../writes/locking-subquery.ts';
 import { type Condition, operandOf } from './conditions.ts';
 import { type Bounds, limitOf } from './limits.ts';
 import { PlanColumns, SCANS } from './plan-columns.ts';
@@ -75,6 +76,9 @@ class QueryCompiler {
   private count: number;
   /** The scans being compiled are already below a node that prunes them. */
   private isPruned = false;
+  /** For each ModifyTable node that has one, the subquery that locks its rows. */
+  private readonly lockedBy = new Map<PlanNode, LockingSubquery>();
+  private readonly stored = new Map<PlanNode, PlanWork>();
 
   constructor(root: PlanNode, context: QueryContext) {
     this.root = root;
@@ -83,6 +87,10 @@ class QueryCompiler {
     this.count = this.numbers.size;
     this.columns = new PlanColumns(root, context);
     this.scans = new ScanCompiler(root, context, this.columns, (node) => this.number(node));
+    for (const node of nodesOf(root)) {
+      const subquery = lockingSubqueryOf(node, root, context);
+      if (subquery !== null) this.lockedBy.set(node, subquery);
+    }
   }
 
   tree(): QueryTree {
@@ -111,8 +119,35 @@ class QueryCompiler {
     return this.columns.namedUnder(node);
   }
 
-  /** Compiles a node with its InitPlans, which run once, and its per-row SubPlans. */
   private of(node: PlanNode): PlanWork {
+    const isLocking = [...this.lockedBy.values()].some((each) => each.node === node);
+    return isLocking ? this.storedRows(node) : this.withSubplans(node);
+  }
+
+  /** Compiles a node that runs once, to its end, and returns the same rows to every reader. */
+  private storedRows(node: PlanNode): PlanWork {
+    const known = this.stored.get(node);
+    if (known !== undefined) return known;
+    const rows: PlanWork = {
+      kind: 'materialize',
+      number: this.count++,
+      named: this.namedUnder(node),
+      bytes: node['Plan Width'],
+      below: this.withSubplans(node),
+    };
+    const stored = this.after(rows, rows);
+    this.stored.set(node, stored);
+    return stored;
+  }
+
+  /** Runs `first` once and drops its rows, then returns the rows of `below`. */
+  private after(first: PlanWork, below: PlanWork): PlanWork {
+    const once = [{ plan: first, columns: [] }];
+    return { kind: 'subplans', number: this.count++, named: [], once, each: [], below };
+  }
+
+  /** Compiles a node with its InitPlans, which run once, and its per-row SubPlans. */
+  private withSubplans(node: PlanNode): PlanWork {
     const plans = node.Plans ?? [];
     const related = (kind: string) => plans.filter((p) => p['Parent Relationship'] === kind);
     const initial = related('InitPlan').filter((p) => !p['Subplan Name']!.startsWith('CTE '));
@@ -231,7 +266,15 @@ class QueryCompiler {
     const number = this.number(node);
     const named = this.namedUnder(below);
     const how = { isOnce: !isLock, returns: isLock || node.Output !== undefined };
-    return { kind: 'change', number, named, below: this.of(below), changes, ...how };
+    const work = { kind: 'change', number, named, below: this.of(below), changes, ...how } as const;
+    const subquery = this.lockedBy.get(node);
+    if (subquery === undefined) return work;
+    // The plan below still does its work, but the subquery says which rows change.
+    return {
+      ...work,
+      below: this.after(work.below, this.of(subquery.node)),
+      changes: withRowOf(subquery.alias, node, columns, changes),
+    };
   }
 
   private setOperation(node: PlanNode, first: PlanNode, second: PlanNode | undefined): PlanWork {

@@ -163,6 +163,22 @@ export function modifying(node: PlanNode, context: QueryContext, columns: PlanCo
   }
 }
 
+/** Makes the current row of `alias` the one that a ModifyTable node changes and returns. */
+export function withRowOf(
+  alias: string,
+  { Alias: target = '' }: PlanNode,
+  columns: PlanColumns,
+  changes: Changes,
+): Changes {
+  const [row, targetRow] = [columns.slotOf(alias), columns.slotOf(target)];
+  const [table, targetTable] = [columns.tableSlotOf(alias), columns.tableSlotOf(target)];
+  return (slots, values, isThere) => {
+    slots[targetRow] = slots[row]!;
+    if (targetTable >= 0) slots[targetTable] = slots[table] ?? -1;
+    return changes(slots, values, isThere);
+  };
+}
+
 function updateOf(node: PlanNode, context: QueryContext) {
   const names = changedColumns(context.statement, node['Relation Name']);
   const known = new Map<PlannedTable, StatementDetails>();

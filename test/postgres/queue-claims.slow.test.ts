@@ -1,0 +1,97 @@
+/**
+ * A statement that changes the rows that its subquery has locked with SKIP LOCKED never waits for a
+ * row, and takes as many jobs as its LIMIT allows, whichever plan the table's size leads to.
+ */
+import { describe, expect, test } from 'vitest';
+import { plannedMetrics } from '../helpers/planned-metrics.ts';
+import { planningServer } from '../helpers/planning-server.ts';
+
+const server = planningServer();
+
+const SERIAL = 'CREATE TABLE jobs (id bigserial PRIMARY KEY, parent bigint, args text);';
+const next = (column, limit, wait = 'SKIP LOCKED') =>
+  `SELECT ${column} FROM jobs ORDER BY id LIMIT ${limit} FOR UPDATE ${wait}`;
+
+async function queue(claim, rows, { schema = SERIAL, added = 0 } = {}) {
+  const clients = (count, rate, run) => ({ count, rate, run, connect: 'main' });
+  const metrics = await plannedMetrics(server(), {
+    warmup: '0s',
+    duration: '300ms',
+    postgresql: { version: 17, autovacuum: 'off', deadlock_timeout: '20ms' },
+    servers: { main: {} },
+    workload: {
+      schema,
+      statistics: { jobs: { rows } },
+      transactions: {
+        work: `BEGIN;\n${claim};\n\\sleep 5 ms\nCOMMIT;`,
+        add: `INSERT INTO jobs (args) SELECT 'a' FROM generate_series(1, ${added});`,
+      },
+      clients: {
+        workers: clients(8, '600/s', 'work'),
+        ...(added > 0 && { producers: clients(2, '300/s', 'add') }),
+      },
+    },
+  });
+  return {
+    waits: metrics['servers.main.locks.waits'],
+    claims: metrics['transactions.work.latency.count'],
+    left: metrics['servers.main.tables.jobs.live_tuples.end'],
+  };
+}
+
+const DELETES = [
+  [`DELETE FROM jobs WHERE id IN (${next('id', 2)})`, 2],
+  [`DELETE FROM jobs WHERE id IN (${next('id', 20)})`, 20],
+  [`DELETE FROM jobs WHERE id = (${next('id', 1)})`, 1],
+  [`DELETE FROM jobs WHERE id = ANY (ARRAY(${next('id', 2)}))`, 2],
+  [`DELETE FROM jobs WHERE ctid IN (${next('ctid', 2)})`, 2],
+  [`DELETE FROM jobs WHERE ctid = (${next('ctid', 1)})`, 1],
+  [`WITH n AS (${next('id', 2)}) DELETE FROM jobs j USING n WHERE j.id = n.id`, 2],
+  [`DELETE FROM jobs USING (${next('id AS job', 2)}) n WHERE n.job = jobs.id`, 2],
+];
+
+describe.each(DELETES)('%s', (claim, limit) => {
+  test.each([2, 30])('drains a queue of %i jobs without a wait', async (rows) => {
+    const { waits, left } = await queue(claim, rows, { added: limit });
+    expect(waits).toBe(0);
+    // Half as many batches arrive as are asked for, so ten batches wait with a chance of 1 / 2^10.
+    expect(left).toBeLessThan(10 * limit);
+  });
+
+  test('takes its limit from a queue that does not run out', async () => {
+    const rows = 250 * limit;
+    const { waits, claims, left } = await queue(claim, rows);
+    expect(waits).toBe(0);
+    // Up to eight claims have not committed at the end.
+    expect((rows - left) / limit).toBeGreaterThanOrEqual(claims);
+    expect((rows - left) / limit).toBeLessThanOrEqual(claims + 8);
+  });
+});
+
+describe.each([2, 30, 400])('with %i jobs', (rows) => {
+  test.each([
+    `UPDATE jobs SET args = 'x' WHERE id IN (${next('id', 2)})`,
+    `UPDATE jobs SET args = 'x' WHERE id = (${next('id', 1)})`,
+    `WITH n AS (${next('id', 2)}) UPDATE jobs SET args = 'x' FROM n WHERE jobs.id = n.id`,
+  ])('%s does not wait', async (claim) => {
+    expect((await queue(claim, rows)).waits).toBe(0);
+  });
+
+  test.each([
+    'CREATE TABLE jobs (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), args text);',
+    'CREATE TABLE jobs (id varchar(20) PRIMARY KEY, args text);',
+    `CREATE TABLE jobs (id bigserial PRIMARY KEY, args text) PARTITION BY HASH (id);
+     CREATE TABLE even PARTITION OF jobs FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+     CREATE TABLE odd PARTITION OF jobs FOR VALUES WITH (MODULUS 2, REMAINDER 1);`,
+  ])('a claim does not wait in %s', async (schema) => {
+    const claim = `UPDATE jobs SET args = 'x' WHERE id IN (${next('id', 2)})`;
+    expect((await queue(claim, rows, { schema })).waits).toBe(0);
+  });
+});
+
+test.each([
+  `UPDATE jobs SET args = 'x' WHERE id IN (${next('id', 2, '')})`,
+  `UPDATE jobs SET args = 'x' WHERE id IN (${next('parent', 2)})`,
+])('%s waits, because it needs rows that others hold', async (claim) => {
+  expect((await queue(claim, 30)).waits).toBeGreaterThan(0);
+});
