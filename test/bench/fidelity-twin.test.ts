@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { applicationNames, readApplication } from '../../bench/fidelity/twin/application.ts';
+import { bisect } from '../../bench/fidelity/twin/measure.ts';
 import { twinOptions } from '../../bench/fidelity/twin/options.ts';
 import { TWIN_HEADING, withTwin } from '../../bench/fidelity/twin/section.ts';
 
@@ -25,3 +26,12 @@ test.each([
 ])('%j is rejected', (words, message) => {
   expect(twinOptions(words)).toContain(message);
 });
+
+test.each([300, 990, 1600, 5000])(
+  'the search from 100 to 1,000 finds a capacity of %i',
+  async (real) => {
+    const found = await bisect(100, 1000, async (rate) => rate <= real);
+    // Five bisections of a factor of ten leave a factor of 1.075.
+    expect(Math.max(found / real, real / found)).toBeLessThan(1.075);
+  },
+);

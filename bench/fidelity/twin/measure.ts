@@ -82,10 +82,11 @@ export async function measureTruth(
   for (const question of QUESTIONS) {
     answers[question] = questions.includes(question) ? await measurements[question]() : null;
   }
-  return { seconds, answers, probes };
+  const { cpuUtilization } = await onCopy(run);
+  return { seconds, answers, probes, unchangedCpuUtilization: cpuUtilization };
 }
 
-/** Returns the middle of the last interval; null unless one rate passed and another failed. */
+/** Returns the middle of the last interval, or null if no rate passes. Goes on if all pass. */
 export async function bisect(
   lowest: number,
   highest: number,
@@ -97,7 +98,8 @@ export async function bisect(
     if (await passes(rate)) low = rate;
     else high = rate;
   }
-  return low === lowest || high === highest ? null : Math.sqrt(low * high);
+  if (high === highest) return (await bisect(low, 2 * highest, passes)) ?? low;
+  return low === lowest ? null : Math.sqrt(low * high);
 }
 
 async function withStandby<T>(server: RealPostgres, use: (server: RealPostgres) => T): Promise<T> {

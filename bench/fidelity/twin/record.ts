@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { VERSION } from '../../provenance.ts';
+import { currentCommit, VERSION } from '../../provenance.ts';
 import { type Application, applicationNames, readApplication } from './application.ts';
 import { measureBase, measureTruth } from './measure.ts';
 import type { Step, TwinOptions } from './options.ts';
@@ -83,10 +83,10 @@ async function runSteps(
     const kept = readRecord<Truth>(file('truth')) ?? fresh;
     const asked = Object.fromEntries(questions.map((each) => [each, fresh.answers[each]]));
     const { probes } = questions.includes('capacity') ? fresh : kept;
-    return { seconds, answers: { ...kept.answers, ...asked }, probes };
+    return { ...fresh, answers: { ...kept.answers, ...asked }, probes };
   });
   if (prediction) log(`\n${comparison(application, prediction, truth?.answers ?? null)}\n`);
   if (!prediction || !truth || questions.length < QUESTIONS.length) return null;
   const { statements: _, ...totals } = base;
-  return { version: VERSION, base: totals, prediction, truth };
+  return { version: VERSION, commit: currentCommit(), base: totals, prediction, truth };
 }

@@ -75,11 +75,14 @@ export interface Truth {
   readonly answers: Answers;
   /** The loads that the search for the capacity tried. */
   readonly probes: readonly { rate: number; tps: number; p99Ms: number; passed: boolean }[];
+  /** Today's load, measured again after the changes. It shows how much the host's speed varies. */
+  readonly unchangedCpuUtilization: number;
 }
 
 export interface Result {
-  /** The version of pgherd that made the prediction. */
+  /** The version and commit of pgherd that made the prediction. */
   readonly version: string;
+  readonly commit: string;
   readonly base: Omit<Base, 'statements'>;
   readonly prediction: Prediction;
   readonly truth: Truth;

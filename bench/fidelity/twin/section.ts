@@ -11,7 +11,8 @@ const METHOD = `\`npm run fidelity -- --imported\` measures all applications and
 this section alone; a whole run measures only the held-out one. Each application runs on
 a real server that is pinned to one core, under an open-loop load from ${CONNECTIONS} pgbench
 connections. The server is imported, pgherd and a spreadsheet answer six questions, and then each
-change is measured once, on a fresh copy of the data. Besides the import, pgherd is given the cores,
+change is measured once, on a fresh copy of the data. Today's load is then measured again: a
+difference is the host's own variation, which the errors include. Besides the import, pgherd is given the cores,
 the memory, today's CPU utilization, the protocol, the number of connections, and a lone client's
 round-trip and WAL flush times. The standby and PgBouncer share the clients' core and the server's
 disk. Behind PgBouncer, clients do not prepare statements. An import may split a script into
@@ -24,7 +25,9 @@ ${QUESTIONS.map((question) => `- ${DEFINITIONS[question].rule}\n`).join('')}`;
 
 const ROLES = {
   development: 'This application was **used to develop the fit**.',
-  'held-out': 'This application was **written afterwards**, without knowledge of the fit.',
+  'held-out':
+    'This application was **written afterwards**, without knowledge of the fit. It guided the\n' +
+    'model of job queues, so its capacity is not a blind test.',
 };
 
 const TOTALS = [
@@ -35,14 +38,15 @@ const TOTALS = [
 ] as const;
 
 export function twinSection(results: readonly (readonly [Application, Result])[]): string {
-  const parts = results.map(([application, { base, prediction, truth }]) =>
+  const parts = results.map(([application, { commit, base, prediction, truth }]) =>
     [
       `### ${application.title} (\`${application.name}\`)\n`,
       `${ROLES[application.role]} PostgreSQL ${base.version}, ${application.protocol} protocol,\n` +
         `${Math.round(base.databaseBytes / 2 ** 20)} MB, ${Math.round(base.tps)} transactions ` +
         `per second at ${percent(base.cpuUtilization)} CPU utilization. Today's load ran for ` +
-        `${base.seconds} s,\nand each change for ${truth.seconds} s. The import took ` +
-        `${Math.round(prediction.importSeconds)} s.\n`,
+        `${base.seconds} s,\nand each change for ${truth.seconds} s. Measured again after the ` +
+        `changes, today's load used ${percent(truth.unchangedCpuUtilization)} of the CPU.\n` +
+        `The import took ${Math.round(prediction.importSeconds)} s, at commit ${commit}.\n`,
       comparison(application, prediction, truth.answers),
     ].join('\n'),
   );
