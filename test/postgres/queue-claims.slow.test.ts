@@ -8,7 +8,9 @@ import { planningServer } from '../helpers/planning-server.ts';
 
 const server = planningServer();
 
-const SERIAL = 'CREATE TABLE jobs (id bigserial PRIMARY KEY, parent bigint, args text);';
+const SERIAL = `
+  CREATE TABLE jobs (id bigserial PRIMARY KEY, parent bigint, args text);
+  CREATE TABLE done (id bigint PRIMARY KEY);`;
 const next = (column, limit, wait = 'SKIP LOCKED') =>
   `SELECT ${column} FROM jobs ORDER BY id LIMIT ${limit} FOR UPDATE ${wait}`;
 
@@ -21,7 +23,7 @@ async function queue(claim, rows, { schema = SERIAL, added = 0 } = {}) {
     servers: { main: {} },
     workload: {
       schema,
-      statistics: { jobs: { rows } },
+      statistics: { jobs: { rows }, ...(schema === SERIAL && { done: { rows: 0 } }) },
       transactions: {
         work: `BEGIN;\n${claim};\n\\sleep 5 ms\nCOMMIT;`,
         add: `INSERT INTO jobs (args) SELECT 'a' FROM generate_series(1, ${added});`,
@@ -39,6 +41,7 @@ async function queue(claim, rows, { schema = SERIAL, added = 0 } = {}) {
   };
 }
 
+const FETCH = 'SELECT id FROM jobs ORDER BY id FETCH FIRST 20 ROWS ONLY FOR UPDATE SKIP LOCKED';
 const DELETES = [
   [`DELETE FROM jobs WHERE id IN (${next('id', 2)})`, 2],
   [`DELETE FROM jobs WHERE id IN (${next('id', 20)})`, 20],
@@ -48,6 +51,7 @@ const DELETES = [
   [`DELETE FROM jobs WHERE ctid = (${next('ctid', 1)})`, 1],
   [`WITH n AS (${next('id', 2)}) DELETE FROM jobs j USING n WHERE j.id = n.id`, 2],
   [`DELETE FROM jobs USING (${next('id AS job', 2)}) n WHERE n.job = jobs.id`, 2],
+  [`DELETE FROM jobs WHERE id IN (${FETCH})`, 20],
 ];
 
 describe.each(DELETES)('%s', (claim, limit) => {
@@ -92,6 +96,33 @@ describe.each([2, 30, 400])('with %i jobs', (rows) => {
 test.each([
   `UPDATE jobs SET args = 'x' WHERE id IN (${next('id', 2, '')})`,
   `UPDATE jobs SET args = 'x' WHERE id IN (${next('parent', 2)})`,
+  `UPDATE jobs SET args = 'x' FROM (${next('parent AS p', 2)}) n WHERE jobs.id = n.p`,
 ])('%s waits, because it needs rows that others hold', async (claim) => {
   expect((await queue(claim, 30)).waits).toBeGreaterThan(0);
+});
+
+test.each([30, 400, 100_000])(
+  'without SKIP LOCKED, workers take turns on %i jobs',
+  async (rows) => {
+    const claim = `DELETE FROM jobs WHERE id IN (${next('id', 2, '')})`;
+    const { claims } = await queue(claim, rows + 200);
+    // Each holds the head of the queue for its 5 ms of sleep.
+    expect(claims).toBeLessThanOrEqual(300 / 5);
+    expect(claims).toBeGreaterThan(300 / 10);
+  },
+);
+
+test.each([
+  `DELETE FROM jobs WHERE id IN (${next('id', 5)}) AND id < 0`,
+  `DELETE FROM jobs USING (${next('id', 2)}) n, done WHERE jobs.id = n.id AND done.id = jobs.id`,
+])('%s deletes nothing', async (claim) => {
+  expect((await queue(claim, 400)).left).toBe(400);
+});
+
+test.each(['', "AND args = 'a'"])('a claim by status drains a small queue %s', async (again) => {
+  const ready = "SELECT id FROM jobs WHERE args = 'a' ORDER BY id LIMIT 20 FOR UPDATE SKIP LOCKED";
+  const claim = `DELETE FROM jobs WHERE id IN (${ready}) ${again}`;
+  const { waits, left } = await queue(claim, 2, { added: 20 });
+  expect(waits).toBe(0);
+  expect(left).toBeLessThan(10 * 20);
 });

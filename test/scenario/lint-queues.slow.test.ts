@@ -49,3 +49,22 @@ test('each queue that is not simulated exactly gets a warning at its transaction
     [19, expect.stringContaining('not in insertion order')],
   ]);
 });
+
+test.each([
+  ['box', `SELECT box FROM mail ORDER BY id ${LOCK}`, /changing other rows/],
+  ['id', `SELECT id + 1 AS id FROM mail ORDER BY id ${LOCK}`, /changing other rows/],
+  ['id', `SELECT id FROM (SELECT id FROM mail FOR SHARE) m ${LOCK}`, /clauses that differ/],
+  ['id', `SELECT id FROM mail ORDER BY id ${LOCK}`, null],
+])('a DELETE by %s of (%s) gets the warning %s', async (column, subquery, expected) => {
+  const text = SCENARIO.replace(
+    /oldest: .*/,
+    `oldest: DELETE FROM mail WHERE ${column} IN (${subquery});`,
+  );
+  const requests: PlanRequest[] = [];
+  loadScenario(text, { plans: (request) => void requests.push(request) });
+  const planned = await ask(server(), requests[0]!);
+  const loaded = loadScenario(text, { plans: () => planned });
+  const warnings = loaded.warnings.map(({ why }) => why);
+  const found = warnings.filter((why) => /changing other rows|clauses that differ/.test(why));
+  expect(found).toEqual(expected === null ? [] : [expect.stringMatching(expected)]);
+});

@@ -12,7 +12,9 @@ this section alone; a whole run measures only the held-out one. Each application
 a real server that is pinned to one core, under an open-loop load from ${CONNECTIONS} pgbench
 connections. The server is imported, pgherd and a spreadsheet answer six questions, and then each
 change is measured once, on a fresh copy of the data. Today's load is then measured again: a
-difference is the host's own variation, which the errors include. Besides the import, pgherd is given the cores,
+difference is the host's own variation, which the errors include.
+
+Besides the import, pgherd is given the cores,
 the memory, today's CPU utilization, the protocol, the number of connections, and a lone client's
 round-trip and WAL flush times. The standby and PgBouncer share the clients' core and the server's
 disk. Behind PgBouncer, clients do not prepare statements. An import may split a script into

@@ -95,7 +95,7 @@ const SLICE = 50_000;
 const CHECKS_FOR_VALUE = 30;
 
 /** Whether the index order matches the order of row numbers. */
-function isInOrder(table: Table, index: number): boolean {
+export function isInOrder(table: Table, index: number): boolean {
   return table.definition.indexes[index]?.correlation === 'exact';
 }
 

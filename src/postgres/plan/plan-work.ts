@@ -73,6 +73,8 @@ export interface IndexNode extends ScanNode {
   readonly kind: 'index';
   /** The scan claims its first rows with LIMIT and SKIP LOCKED. */
   readonly claim?: { readonly isPartialIndex: boolean };
+  /** The scan locks its first rows without SKIP LOCKED, so it waits for those being deleted. */
+  readonly waitsAtHead?: true;
   readonly reaches: Reaches;
   /** The number of rows expected to pass the filter; null if there is no filter. */
   readonly kept: number | null;

@@ -6,6 +6,7 @@ import {
   type Access,
   collectBitmap,
   eachFound,
+  isInOrder,
   readBitmapOf,
   rowsOf,
   upToNow,
@@ -15,6 +16,7 @@ import { type Chunks, chunksOf, eachPage, whilePinned } from '../executor/table-
 import { type Table, type TablePage, tablePage } from '../heap/relation.ts';
 import { blocksIn } from '../heap/slice.ts';
 import { fetchValues } from '../toast/extra-work.ts';
+import { oldestRowsOf, withPendingDeletes } from './locked-scans.ts';
 import type { PlanRunner, Running, Sink } from './plan-runner.ts';
 import type {
   BitmapHeapNode,
@@ -49,7 +51,7 @@ export function* runSequential(run: PlanRunner, node: SequentialNode, sink: Sink
     if (blocks === null) return false;
   }
   const nextRow = rowsByPage(table);
-  const nextLive = node.isLocked ? oldestRowsOf(table) : liveRowsOf(table);
+  const nextLive = node.isLocked ? oldestRowsOf(run, node) : liveRowsOf(table);
   const found = node.only?.(run.slots, run.plan.values);
   const within = slice ? found?.map((each) => (each.index < 0 ? { ...each, slice } : each)) : found;
   const only = within && rowsByBlock(table, within, slice && [start, end]);
@@ -92,18 +94,6 @@ function liveRowsOf({ front, heap }: Table): (row: number) => number {
   return (row) => {
     next = Math.max(row, next) + 1;
     return next - 1;
-  };
-}
-
-/** Returns each live row in turn. A guessed row may be deleted, or leave a queue's head behind. */
-function oldestRowsOf({ front, heap }: Table): () => number {
-  front.follow(heap);
-  let next = front.end;
-  // Keys that were never used look like deleted rows, and may be too many to walk.
-  let deleted = heap.dead + heap.removed - next;
-  return () => {
-    for (; deleted > 0 && next < heap.nextRow && heap.rows.blockOf(next) < 0; deleted--) next++;
-    return next++;
   };
 }
 
@@ -216,6 +206,7 @@ export function* runIndex(run: PlanRunner, node: IndexNode, sink: Sink): Running
   const each = rowsTo(run, node, shareOf(run, found, node), sink);
   for (const access of all) {
     const part = partOf(run, upToNow(table, access), node.isParallel);
+    const waits = node.waitsAtHead && !part.skip && isInOrder(table, part.index);
     const isClaim = node.claim && !part.skip && (part.isWhole || part.entries > 1);
     const scan = isClaim
       ? eachClaimable(
@@ -226,7 +217,13 @@ export function* runIndex(run: PlanRunner, node: IndexNode, sink: Sink): Running
           each,
           node.claim.isPartialIndex ? rowsTo(run, node, 1, sink) : each,
         )
-      : eachFound(run, table, part, run.account, each);
+      : eachFound(
+          run,
+          table,
+          part,
+          run.account,
+          waits ? withPendingDeletes(run, node, part, each) : each,
+        );
     if (!(yield* scan)) return false;
     yield* run.pay();
   }

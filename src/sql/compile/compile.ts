@@ -40,6 +40,7 @@ import type { IndexColumn, PlannedTable, PlannedWorld } from './tables/planned-t
 import { withoutSystemCatalogs } from './tables/system-catalogs.ts';
 import { conflictOf, givenKey, rowsOfConflict } from './writes/conflict.ts';
 import { foreignKeyChecks } from './writes/foreign-keys.ts';
+import { rowLockWarnings } from './writes/row-lock-warnings.ts';
 import { rowLocksOf } from './writes/row-locks.ts';
 
 export function templateOf(
@@ -50,8 +51,10 @@ export function templateOf(
 ): Template {
   const bound = plans.parameters && bindParameters(statement.parameters, plans.parameters);
   const own = bound === undefined ? statement : { ...statement, parameters: bound.parameters };
-  const { plans: simulated, warnings } = withoutSystemCatalogs(plans, statement);
+  const { plans: simulated, warnings: ofCatalogs } = withoutSystemCatalogs(plans, statement);
   const template = compiled(own, simulated, world, settings);
+  const context = new Compiler(own, simulated.generic, world, settings);
+  const warnings = [...ofCatalogs, ...rowLockWarnings(simulated.generic, context)];
   return {
     ...template,
     ...(bound && { draw: bound.draw }),

@@ -59,7 +59,7 @@ function startsRowLock(token: Token, at: number, tokens: readonly Token[]): bool
   return isWord(token, 'for') && isWord(tokens[at + 1], 'update', 'no', 'share', 'key');
 }
 
-/** Returns the tokens of the query or subquery that locks rows; none if several do. */
+/** Returns the tokens of the one query or subquery that locks rows, or else no tokens. */
 export function lockingQueryOf({ tokens }: PlannedStatement): Pick<PlannedStatement, 'tokens'> {
   const at = tokens.findIndex(startsRowLock);
   if (at < 0 || at !== tokens.findLastIndex(startsRowLock)) return { tokens: [] };
@@ -72,6 +72,25 @@ export function lockingQueryOf({ tokens }: PlannedStatement): Pick<PlannedStatem
   return { tokens };
 }
 
+/** Whether `name` stands for `column`: every `AS name` follows just that column. */
+export function isColumnAlias({ tokens }: PlannedStatement, name: string, column: string): boolean {
+  const places = [...tokens.keys()].filter(
+    (i) => isWord(tokens[i], 'as') && tokens[i + 1]?.value === name,
+  );
+  const isOfColumn = (at: number) => {
+    const before = tokens[tokens[at - 2]?.text === '.' ? at - 4 : at - 2];
+    return tokens[at - 1]?.value === column && (before?.text === ',' || isWord(before, 'select'));
+  };
+  return places.length === 0 ? name === column : places.every(isOfColumn);
+}
+
+/** Returns the words of each locking clause of a statement. */
+export function allRowLockWords({ tokens }: PlannedStatement): RowLockWords[] {
+  const starts = [...tokens.keys()].filter((i) => startsRowLock(tokens[i]!, i, tokens));
+  return starts.map((at, i) => rowLockWords({ tokens: tokens.slice(at, starts[i + 1]) }));
+}
+
+/** Returns the words of the last locking clause. */
 export function rowLockWords({ tokens }: Pick<PlannedStatement, 'tokens'>): RowLockWords {
   const at = tokens.findLastIndex(startsRowLock);
   const words = tokens.slice(at + 1).map(({ value }) => value);
@@ -156,6 +175,7 @@ export function limitWords({ tokens }: Pick<PlannedStatement, 'tokens'>): {
     const next = tokens[i + 1];
     const number = next?.kind === 'integer' ? Number(next.text) : null;
     if (isWord(token, 'limit')) limit = number;
+    if (isWord(token, 'first', 'next') && isWord(tokens[i - 1], 'fetch')) limit = number;
     if (isWord(token, 'offset')) offset = number ?? 'unknown';
   });
   return { limit, offset };

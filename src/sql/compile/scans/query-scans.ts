@@ -69,16 +69,17 @@ export class ScanCompiler {
       case 'Seq Scan': {
         const share =
           kept === null ? 1 : Math.min(1, rows / Math.max(1, table.share?.shardRows ?? table.rows));
+        const isLocked = !table.share && this.isLocked(node);
         const slice = ({ environment }: PlanValues) =>
           table.share!.sliceOf((environment as Environment).task);
         return {
           kind: 'sequential',
           ...(table.share && { slice }),
-          ...(!table.share && this.isLocked(node) && { isLocked: true }),
+          ...(isLocked && { isLocked }),
           ...common,
           share,
           scannedColumns: scannedColumnsOf(this.root, node, table),
-          only: isNamed ? this.only(table, node, rows) : null,
+          only: isNamed ? this.only(table, node, rows, isLocked && this.skipsLocked) : null,
         };
       }
       case 'Tid Scan':
@@ -98,11 +99,12 @@ export class ScanCompiler {
         }
         const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
         const reaches = this.reaches(table, node, kind, node['Index Rows'] ?? rows);
-        const skips = rowLocksOf(this.context.statement)?.details.lockedRows === 'skip';
         const isPartialIndex = table.catalog.indexes.some(
           ({ name, predicate }) => name === node['Index Name'] && predicate !== null,
         );
-        const claim = skips && locksFirstRows(this.root, node) && { claim: { isPartialIndex } };
+        const claim =
+          locksFirstRows(this.root, node) &&
+          (this.skipsLocked ? { claim: { isPartialIndex } } : ({ waitsAtHead: true } as const));
         if (node['Scan Direction'] !== 'Backward')
           return { kind: 'index', ...common, ...sized, kept, reaches, ...claim };
         const backward: Reaches = (slots, values) =>
@@ -110,6 +112,10 @@ export class ScanCompiler {
         return { kind: 'index', ...common, ...sized, kept, reaches: backward };
       }
     }
+  }
+
+  private get skipsLocked(): boolean {
+    return rowLocksOf(this.context.statement)?.details.lockedRows === 'skip';
   }
 
   private isLocked(scan: PlanNode): boolean {
@@ -127,11 +133,19 @@ export class ScanCompiler {
     return size ? { keptFactor: ({ environment }) => size(environment as Environment) } : {};
   }
 
-  /** Returns the rows that pass a filter on a unique key or a column value. */
-  private only(table: PlannedTable, node: PlanNode, rows: number): Reaches | null {
+  /**
+   * Returns the rows that pass a filter on a unique key or a column value. A value has fixed rows,
+   * which a queue would soon use up, so its claims take the oldest rows instead.
+   */
+  private only(
+    table: PlannedTable,
+    node: PlanNode,
+    rows: number,
+    isClaim: boolean,
+  ): Reaches | null {
     const conditions = conditionsOf(node.Filter).map((each) => this.context.generalised(each));
     const byKey = this.onlyOfKey(table, node, conditions);
-    if (byKey !== null) return byKey;
+    if (byKey !== null || isClaim) return byKey;
     const { parameters } = this.context.statement;
     const dealt = dealtRows(table, conditions, parameters, this.columns.columns);
     if (dealt === null) return null;

@@ -140,9 +140,9 @@ class QueryCompiler {
     return stored;
   }
 
-  /** Runs `first` once and drops its rows, then returns the rows of `below`. */
-  private after(first: PlanWork, below: PlanWork): PlanWork {
-    const once = [{ plan: first, columns: [] }];
+  /** Runs `first` once and keeps only its `columns`, then returns the rows of `below`. */
+  private after(first: PlanWork, below: PlanWork, columns: InitialPlan['columns'] = []): PlanWork {
+    const once = [{ plan: first, columns }];
     return { kind: 'subplans', number: this.count++, named: [], once, each: [], below };
   }
 
@@ -269,12 +269,23 @@ class QueryCompiler {
     const work = { kind: 'change', number, named, below: this.of(below), changes, ...how } as const;
     const subquery = this.lockedBy.get(node);
     if (subquery === undefined) return work;
-    // The plan below still does its work, but the subquery says which rows change.
     return {
       ...work,
-      below: this.after(work.below, this.of(subquery.node)),
+      below: this.lockedRows(subquery, work.below),
       changes: withRowOf(subquery.alias, node, columns, changes),
     };
+  }
+
+  /** `plan` does its work, but the subquery determines which rows change. */
+  private lockedRows({ node, isFiltered }: LockingSubquery, plan: PlanWork): PlanWork {
+    const below = this.of(node);
+    if (!isFiltered) return this.after(plan, below);
+    // No more rows change than pass the other conditions, which a list of zeros counts.
+    const slot = this.columns.count++;
+    const number = this.count++;
+    const limit: LimitNode = { kind: 'limit', number, named: [], below, offset: 0, rows: 0 };
+    const forValues = ({ lists }: PlanValues) => ({ ...limit, rows: lists.get(slot)!.length });
+    return this.after(plan, { ...limit, forValues }, [{ slot, value: () => 0 }]);
   }
 
   private setOperation(node: PlanNode, first: PlanNode, second: PlanNode | undefined): PlanWork {

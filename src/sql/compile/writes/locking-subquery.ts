@@ -8,6 +8,7 @@ import { leavesOf } from '../partitions/hierarchy.ts';
 import { childrenOf, nodesOf, type PlanNode } from '../plan.ts';
 import { columnsIn } from '../scans/conditions.ts';
 import type { QueryContext } from '../scans/query.ts';
+import { isColumnAlias } from '../statement-clauses.ts';
 import { lockedScans } from './changes.ts';
 
 export interface LockingSubquery {
@@ -15,13 +16,15 @@ export interface LockingSubquery {
   readonly node: PlanNode;
   /** The subquery's alias of the changed table. */
   readonly alias: string;
+  /** The statement has further conditions or tables, so it may change fewer rows than it locks. */
+  readonly isFiltered: boolean;
 }
 
-/** A column of the changed table that must equal a column of `source`. */
+/** A condition that equates a column of the changed table with the same column of `producer`. */
 interface Equality {
+  readonly text: string;
   readonly column: string;
-  readonly source: string;
-  readonly sourceColumn: string;
+  readonly producer: PlanNode;
 }
 
 /** Returns the subquery whose rows `change` finds again by a unique key or by ctid, or null. */
@@ -31,67 +34,107 @@ export function lockingSubqueryOf(
   context: QueryContext,
 ): LockingSubquery | null {
   const table = context.rootOf(change);
-  if (table === undefined || !['Update', 'Delete'].includes(change.Operation ?? '')) return null;
+  if (table === undefined || !changesRows(change)) return null;
   const names = table.columns.map(({ name }) => name);
   const unique = table.indexes.filter((index) => index.unique);
   const keys = [['ctid'], ...unique.map(({ columns }) => columns.map((at) => names[at - 1]))];
-  // A source column with a name that the table lacks is taken for the key under another name.
-  const equalities = equalitiesOf(change, context).filter(
-    ({ column, sourceColumn }) => sourceColumn === column || !names.includes(sourceColumn),
-  );
-  const stored = [table, ...leavesOf(context.world.catalog, table)];
-  for (const source of new Set(equalities.map((each) => each.source))) {
-    const equal = equalities.filter((each) => each.source === source);
-    if (!keys.some((key) => key.every((name) => equal.some(({ column }) => column === name))))
+  const equalities = equalitiesOf(change, root, context);
+  for (const node of new Set(equalities.map(({ producer }) => producer))) {
+    const equal = equalities.filter(({ producer }) => producer === node);
+    const isEqual = (name?: string) => equal.some(({ column }) => column === name);
+    const lock = node['Node Type'] === 'Limit' ? childrenOf(node)[0]! : node;
+    if (lock['Node Type'] !== 'LockRows' || isLateral(node, root)) continue;
+    const [alias, ...others] = lockedAliases(lock, change, context);
+    if (alias === undefined || others.length > 0 || !keys.some((key) => key.every(isEqual)))
       continue;
-    const node = producerOf(source, root);
-    const lock = node?.['Node Type'] === 'Limit' ? childrenOf(node)[0] : node;
-    if (node === undefined || lock?.['Node Type'] !== 'LockRows' || isLateral(node, root)) continue;
-    const scans = lockedScans(lock, context).filter((scan) =>
-      stored.includes(context.tableOf(scan).catalog),
-    );
-    const [alias, ...others] = new Set(scans.map((scan) => context.baseOf(scan)));
-    if (alias !== undefined && others.length === 0) return { node, alias };
+    return { node, alias, isFiltered: isFiltered(change, node, equal, context) };
   }
   return null;
 }
 
+/** Whether a plan locks rows of a table that it changes, without a subquery that ties the two. */
+export function changesOtherRows(root: PlanNode, context: QueryContext): boolean {
+  const locks = nodesOf(root).filter((node) => node['Node Type'] === 'LockRows');
+  return nodesOf(root).some(
+    (change) =>
+      changesRows(change) &&
+      locks.some((lock) => lockedAliases(lock, change, context).length > 0) &&
+      lockingSubqueryOf(change, root, context) === null,
+  );
+}
+
+function changesRows({ Operation: operation }: PlanNode): boolean {
+  return operation === 'Update' || operation === 'Delete';
+}
+
+/** Returns the aliases under which a LockRows node locks the table of a ModifyTable node. */
+function lockedAliases(lock: PlanNode, change: PlanNode, context: QueryContext): string[] {
+  const table = context.rootOf(change);
+  const stored = table === undefined ? [] : [table, ...leavesOf(context.world.catalog, table)];
+  const scans = lockedScans(lock, context);
+  const own = scans.filter((scan) => stored.includes(context.tableOf(scan).catalog));
+  return [...new Set(own.map((scan) => context.baseOf(scan)))];
+}
+
+/** Returns a node and all that feed it rows, without subplans. */
+function inputsOf(node: PlanNode): PlanNode[] {
+  return [node, ...childrenOf(node).flatMap(inputsOf)];
+}
+
+/** Returns a node's conditions, split at AND unless they have an OR or a NOT. */
 function conditionTexts(node: PlanNode): string[] {
   const joins = [node['Hash Cond'], node['Merge Cond'], node['Join Filter']];
   const scans = [node['Index Cond'], node['TID Cond'], node.Filter];
-  return [...joins, ...scans].filter((text) => text !== undefined);
+  const texts = [...joins, ...scans].filter((text) => text !== undefined);
+  return texts.flatMap((text) => (isCompound(text) ? [text] : text.split(' AND ')));
 }
 
-/** Returns the plain equalities that every changed row satisfies. */
-function equalitiesOf(change: PlanNode, context: QueryContext): Equality[] {
-  const nodes = nodesOf(change);
+function isCompound(text: string): boolean {
+  return / OR |NOT \(/.test(text);
+}
+
+/** Returns the equalities that every changed row satisfies. */
+function equalitiesOf(change: PlanNode, root: PlanNode, context: QueryContext): Equality[] {
+  const nodes = inputsOf(change);
   const isTarget = (alias: string) =>
     nodes.some((node) => node.Alias === alias && context.baseOf(node) === change.Alias);
   return nodes
     .filter((node) => /^(Inner|(Right )?Semi)$/.test(node['Join Type'] ?? 'Inner'))
     .flatMap(conditionTexts)
-    .filter((text) => !/ OR |NOT \(/.test(text))
-    .flatMap((text) => text.split(' AND '))
     .filter((text) => /^[^-+*/%<>|=]+ = [^-+*/%<>|=]+$/.test(text.replace(/"[^"]*"/g, 'name')))
     .flatMap((text): Equality[] => {
       const [first, second, ...more] = columnsIn(text);
-      if (first === undefined || second === undefined || more.length > 0) return [];
-      const [own, other] = isTarget(first[0]) ? [first, second] : [second, first];
-      return isTarget(own[0]) ? [{ column: own[1], source: other[0], sourceColumn: other[1] }] : [];
+      if (!first || !second || more.length > 0 || isCompound(text)) return [];
+      const [[alias, column], other] = isTarget(first[0]) ? [first, second] : [second, first];
+      const producer = isTarget(alias) ? producerOf(other, column, root, context) : undefined;
+      return producer === undefined ? [] : [{ text, column, producer }];
     });
 }
 
-/** Returns the node that produces all rows of a subquery, CTE or InitPlan. */
-function producerOf(source: string, root: PlanNode): PlanNode | undefined {
+/** Returns the node behind a column of a subquery, CTE or InitPlan, if that is its `column`. */
+function producerOf(
+  [source, output]: readonly [string, string],
+  column: string,
+  root: PlanNode,
+  { statement }: QueryContext,
+): PlanNode | undefined {
   const nodes = nodesOf(root);
-  let node = nodes.find((each) => each.Alias === source || each['Subplan Name'] === source);
+  const initial = nodes.find((each) => each['Subplan Name'] === source);
+  const name = initial ? nameOf(initial.Output?.[Number(output.slice('col'.length)) - 1]) : output;
+  if (name === undefined || !isColumnAlias(statement, name, column)) return undefined;
+  let node = initial ?? nodes.find((each) => each.Alias === source);
   while (node !== undefined && node.Filter === undefined) {
     const { 'Node Type': kind, 'CTE Name': cte } = node;
     if (kind === 'Subquery Scan') node = childrenOf(node)[0];
     else if (kind === 'CTE Scan') node = nodes.find((n) => n['Subplan Name'] === `CTE ${cte}`);
     else break;
   }
-  return node;
+  return node?.Output?.some((text) => nameOf(text) === column) ? node : undefined;
+}
+
+/** Returns the name of a column in a node's output; undefined for an expression. */
+function nameOf(text = ''): string | undefined {
+  return text.includes('(') ? undefined : columnsIn(text)[0]?.[1];
 }
 
 /** Whether a subquery refers to tables outside it, and so runs once for each of their rows. */
@@ -100,4 +143,22 @@ function isLateral(subquery: PlanNode, root: PlanNode): boolean {
   const outside = nodesOf(root).filter((node) => !inside.includes(node));
   const used = inside.flatMap(conditionTexts).flatMap(columnsIn);
   return used.some(([alias]) => outside.some((node) => node.Alias === alias));
+}
+
+/** A condition that the subquery has too does not count, because its rows have passed it. */
+function isFiltered(
+  change: PlanNode,
+  subquery: PlanNode,
+  equalities: readonly Equality[],
+  context: QueryContext,
+): boolean {
+  const bare = (text: string) => text.replace(/("[^"]+"|[a-z_]\w*)\.|[()]/gi, '');
+  const inside = nodesOf(subquery);
+  const met = [...equalities.map(({ text }) => text), ...inside.flatMap(conditionTexts)].map(bare);
+  return inputsOf(change).some(
+    (node) =>
+      !inside.includes(node) &&
+      ((node['Relation Name'] !== undefined && context.baseOf(node) !== change.Alias) ||
+        conditionTexts(node).some((text) => !met.includes(bare(text)))),
+  );
 }
