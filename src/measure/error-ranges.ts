@@ -34,8 +34,8 @@ export interface ErrorRange {
 }
 
 /**
- * The error factor of a scenario that matches exactly, at a load other than the measured one. It is
- * chosen to exceed the errors in capacity of the imported applications (docs/accuracy.md).
+ * The error factor of a scenario that matches exactly, at a load other than the measured one. It
+ * only just covers the worst capacity of an imported application (docs/accuracy.md).
  */
 export const EXTRAPOLATION_FACTOR = 1.5;
 

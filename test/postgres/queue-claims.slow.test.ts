@@ -52,6 +52,7 @@ const DELETES = [
   [`WITH n AS (${next('id', 2)}) DELETE FROM jobs j USING n WHERE j.id = n.id`, 2],
   [`DELETE FROM jobs USING (${next('id AS job', 2)}) n WHERE n.job = jobs.id`, 2],
   [`DELETE FROM jobs WHERE id IN (${FETCH})`, 20],
+  [`MERGE INTO jobs j USING (${next('id', 2)}) n ON j.id = n.id WHEN MATCHED THEN DELETE`, 2],
 ];
 
 describe.each(DELETES)('%s', (claim, limit) => {
@@ -125,4 +126,12 @@ test.each(['', "AND args = 'a'"])('a claim by status drains a small queue %s', a
   const { waits, left } = await queue(claim, 2, { added: 20 });
   expect(waits).toBe(0);
   expect(left).toBeLessThan(10 * 20);
+});
+
+test('a filter that most rows pass holds back few as the table drains', async () => {
+  const claim = `DELETE FROM jobs WHERE id IN (${next('id', 2)}) AND args IS DISTINCT FROM 'z'`;
+  const { waits, claims, left } = await queue(claim, 400);
+  expect(waits).toBe(0);
+  // The planner expects 99.5% of the rows to pass.
+  expect(400 - left).toBeGreaterThan(0.97 * 2 * claims);
 });

@@ -51,8 +51,8 @@ test('each queue that is not simulated exactly gets a warning at its transaction
 });
 
 test.each([
-  ['box', `SELECT box FROM mail ORDER BY id ${LOCK}`, /changing other rows/],
-  ['id', `SELECT id + 1 AS id FROM mail ORDER BY id ${LOCK}`, /changing other rows/],
+  ['box', `SELECT box FROM mail ORDER BY id ${LOCK}`, /changing rows other/],
+  ['id', `SELECT id + 1 AS id FROM mail ORDER BY id ${LOCK}`, /changing rows other/],
   ['id', `SELECT id FROM (SELECT id FROM mail FOR SHARE) m ${LOCK}`, /clauses that differ/],
   ['id', `SELECT id FROM mail ORDER BY id ${LOCK}`, null],
 ])('a DELETE by %s of (%s) gets the warning %s', async (column, subquery, expected) => {
@@ -65,6 +65,6 @@ test.each([
   const planned = await ask(server(), requests[0]!);
   const loaded = loadScenario(text, { plans: () => planned });
   const warnings = loaded.warnings.map(({ why }) => why);
-  const found = warnings.filter((why) => /changing other rows|clauses that differ/.test(why));
+  const found = warnings.filter((why) => /changing rows other|clauses that differ/.test(why));
   expect(found).toEqual(expected === null ? [] : [expect.stringMatching(expected)]);
 });

@@ -2,7 +2,7 @@
 
 import { lexStatement } from '../../sql/compile/lex.ts';
 import { factsFor } from '../../sql/compile/partitions/hierarchy.ts';
-import { childrenOf, nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
+import { inputsOf, nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
 import type { PlanAnswer } from '../../sql/compile/request.ts';
 import { locksFirstRows } from '../../sql/compile/scans/queue-scans.ts';
 import { changedColumns, rowLockWords } from '../../sql/compile/statement-clauses.ts';
@@ -61,10 +61,9 @@ function changesOf(transaction: string, sql: string, plan: PlanNode): Change[] {
 
 function limitedScans(plan: PlanNode, sql: string): LimitedScan[] {
   const skips = rowLockWords(lexStatement(sql, 0)).locked === 'skip';
-  const inputs = (node: PlanNode): PlanNode[] => [node, ...childrenOf(node).flatMap(inputs)];
   const limits = nodesOf(plan).filter((node) => node['Node Type'] === 'Limit');
   return limits.flatMap((limit) => {
-    const below = inputs(limit);
+    const below = inputsOf(limit);
     const isLocked = below.some((node) => node['Node Type'] === 'LockRows');
     const isTarget = ({ 'Relation Name': name }: PlanNode) =>
       plan['Relation Name'] === name && plan.Operation !== 'Insert';

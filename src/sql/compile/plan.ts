@@ -68,6 +68,11 @@ export function childrenOf({ Plans: plans = [] }: PlanNode): readonly PlanNode[]
   );
 }
 
+/** Returns a node and all that feed it rows, excluding subplans. */
+export function inputsOf(node: PlanNode): PlanNode[] {
+  return [node, ...childrenOf(node).flatMap(inputsOf)];
+}
+
 /** Returns a plan's node types, tables and indexes, ignoring values and estimates. */
 export function shapeOf(plan: PlanNode): string {
   const { 'Node Type': kind, Operation, 'Index Name': index, Alias } = plan;

@@ -277,15 +277,23 @@ class QueryCompiler {
   }
 
   /** `plan` does its work, but the subquery determines which rows change. */
-  private lockedRows({ node, isFiltered }: LockingSubquery, plan: PlanWork): PlanWork {
+  private lockedRows({ node, share }: LockingSubquery, plan: PlanWork): PlanWork {
     const below = this.of(node);
-    if (!isFiltered) return this.after(plan, below);
-    // No more rows change than pass the other conditions, which a list of zeros counts.
+    if (share === 1) return this.after(plan, below);
+    if (share === null) return this.scaledBy(plan, 1, below);
+    return this.after(plan, this.scaledBy(below, share, below));
+  }
+
+  /** Returns as many rows of `below` as a `share` of the rows of `counted`, to the nearest row. */
+  private scaledBy(counted: PlanWork, share: number, below: PlanWork): PlanWork {
     const slot = this.columns.count++;
     const number = this.count++;
     const limit: LimitNode = { kind: 'limit', number, named: [], below, offset: 0, rows: 0 };
-    const forValues = ({ lists }: PlanValues) => ({ ...limit, rows: lists.get(slot)!.length });
-    return this.after(plan, { ...limit, forValues }, [{ slot, value: () => 0 }]);
+    const forValues = ({ lists }: PlanValues) => ({
+      ...limit,
+      rows: Math.round(share * lists.get(slot)!.length),
+    });
+    return this.after(counted, { ...limit, forValues }, [{ slot, value: () => 0 }]);
   }
 
   private setOperation(node: PlanNode, first: PlanNode, second: PlanNode | undefined): PlanWork {

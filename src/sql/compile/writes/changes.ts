@@ -10,7 +10,7 @@ import { Refusal } from '../../script/problem.ts';
 import { PLAIN, routedDetails } from '../../script/template.ts';
 import { keyColumnOf, leavesOf } from '../partitions/hierarchy.ts';
 import { routingOf } from '../partitions/routing.ts';
-import { childrenOf, nodesOf, type PlanNode } from '../plan.ts';
+import { childrenOf, inputsOf, nodesOf, type PlanNode } from '../plan.ts';
 import { type Condition, conditionsOf } from '../scans/conditions.ts';
 import { reachOf } from '../scans/index-entries.ts';
 import { type PlanColumns, SCANS } from '../scans/plan-columns.ts';
@@ -82,8 +82,7 @@ function isTarget(scan: PlanNode, { Alias: alias }: PlanNode, context: QueryCont
 /** Returns the scans whose rows a LockRows node locks. */
 export function lockedScans(node: PlanNode, context: QueryContext): PlanNode[] {
   const of = rowLocksOf(context.statement)?.of ?? null;
-  const below = (each: PlanNode): PlanNode[] => [each, ...childrenOf(each).flatMap(below)];
-  return below(node).filter((each) => {
+  return inputsOf(node).filter((each) => {
     if (!SCANS.includes(each['Node Type'])) return false;
     const name = context.baseOf(each);
     return of === null || of.includes(name) || of.includes(name.replace(/_\d+$/, ''));

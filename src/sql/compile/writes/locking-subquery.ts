@@ -1,11 +1,11 @@
 /**
- * Recognizes an UPDATE or DELETE of the rows that a subquery locks, as in a job queue's
+ * Recognizes an UPDATE, DELETE or MERGE of the rows that a subquery locks, as in a job queue's
  * `WHERE id IN (SELECT id ... FOR UPDATE SKIP LOCKED)`. Joins and filters return an estimated
  * number of arbitrary rows. Such a statement would then change rows that other sessions have
  * locked, so it takes its rows from the subquery instead.
  */
 import { leavesOf } from '../partitions/hierarchy.ts';
-import { childrenOf, nodesOf, type PlanNode } from '../plan.ts';
+import { childrenOf, inputsOf, nodesOf, type PlanNode } from '../plan.ts';
 import { columnsIn } from '../scans/conditions.ts';
 import type { QueryContext } from '../scans/query.ts';
 import { isColumnAlias } from '../statement-clauses.ts';
@@ -16,8 +16,8 @@ export interface LockingSubquery {
   readonly node: PlanNode;
   /** The subquery's alias of the changed table. */
   readonly alias: string;
-  /** The statement has further conditions or tables, so it may change fewer rows than it locks. */
-  readonly isFiltered: boolean;
+  /** The fraction of locked rows that meet the other conditions; null if only the plan can tell. */
+  readonly share: number | null;
 }
 
 /** A condition that equates a column of the changed table with the same column of `producer`. */
@@ -47,7 +47,7 @@ export function lockingSubqueryOf(
     const [alias, ...others] = lockedAliases(lock, change, context);
     if (alias === undefined || others.length > 0 || !keys.some((key) => key.every(isEqual)))
       continue;
-    return { node, alias, isFiltered: isFiltered(change, node, equal, context) };
+    return { node, alias, share: shareOf(change, node, equal, context) };
   }
   return null;
 }
@@ -64,7 +64,7 @@ export function changesOtherRows(root: PlanNode, context: QueryContext): boolean
 }
 
 function changesRows({ Operation: operation }: PlanNode): boolean {
-  return operation === 'Update' || operation === 'Delete';
+  return operation === 'Update' || operation === 'Delete' || operation === 'Merge';
 }
 
 /** Returns the aliases under which a LockRows node locks the table of a ModifyTable node. */
@@ -74,11 +74,6 @@ function lockedAliases(lock: PlanNode, change: PlanNode, context: QueryContext):
   const scans = lockedScans(lock, context);
   const own = scans.filter((scan) => stored.includes(context.tableOf(scan).catalog));
   return [...new Set(own.map((scan) => context.baseOf(scan)))];
-}
-
-/** Returns a node and all that feed it rows, without subplans. */
-function inputsOf(node: PlanNode): PlanNode[] {
-  return [node, ...childrenOf(node).flatMap(inputsOf)];
 }
 
 /** Returns a node's conditions, split at AND unless they have an OR or a NOT. */
@@ -146,19 +141,26 @@ function isLateral(subquery: PlanNode, root: PlanNode): boolean {
 }
 
 /** A condition that the subquery has too does not count, because its rows have passed it. */
-function isFiltered(
+function shareOf(
   change: PlanNode,
   subquery: PlanNode,
   equalities: readonly Equality[],
   context: QueryContext,
-): boolean {
+): number | null {
   const bare = (text: string) => text.replace(/("[^"]+"|[a-z_]\w*)\.|[()]/gi, '');
   const inside = nodesOf(subquery);
-  const met = [...equalities.map(({ text }) => text), ...inside.flatMap(conditionTexts)].map(bare);
-  return inputsOf(change).some(
+  const keys = equalities.map(({ text }) => text);
+  const met = [...keys, ...inside.flatMap(conditionTexts)].map(bare);
+  const isOther = (node: PlanNode) =>
+    node['Relation Name'] !== undefined && context.baseOf(node) !== change.Alias;
+  const [filter, ...more] = inputsOf(change).filter(
     (node) =>
       !inside.includes(node) &&
-      ((node['Relation Name'] !== undefined && context.baseOf(node) !== change.Alias) ||
-        conditionTexts(node).some((text) => !met.includes(bare(text)))),
+      (isOther(node) || conditionTexts(node).some((text) => !met.includes(bare(text)))),
   );
+  if (filter === undefined) return 1;
+  // A join's estimate shrinks with the table, but the fraction that passes a filter does not.
+  const isPlain = filter['Node Type'] === 'Seq Scan' && !isOther(filter) && more.length === 0;
+  if (!isPlain || conditionTexts(filter).some((text) => keys.includes(text))) return null;
+  return Math.min(1, filter['Plan Rows'] / Math.max(1, context.tableOf(filter).rows));
 }

@@ -6,11 +6,12 @@ import { allRowLockWords } from '../statement-clauses.ts';
 import { changesOtherRows } from './locking-subquery.ts';
 
 const SEVERAL_CLAUSES =
-  'has locking clauses that differ, but the last one is simulated for all: lock waits and ' +
-  'deadlocks are not reliable; split the statement';
+  'the statement has locking clauses that differ, but the last one is simulated for all: lock ' +
+  'waits and deadlocks are not reliable; split the statement';
 const OTHER_ROWS =
-  'may be simulated as changing other rows than those it locks, so workers can wait or deadlock ' +
-  'despite SKIP LOCKED; join the locking subquery directly on a unique key or ctid';
+  'the statement may be simulated as changing rows other than those it locks, so workers can ' +
+  'wait, deadlock or change too few rows despite SKIP LOCKED; select a unique key or ctid under ' +
+  'its own name, and join the locking subquery directly on it';
 
 export function rowLockWarnings(plan: PlanNode, context: QueryContext): ScriptProblem[] {
   const clauses = allRowLockWords(context.statement);
