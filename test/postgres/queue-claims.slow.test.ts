@@ -135,3 +135,13 @@ test('a filter that most rows pass holds back few as the table drains', async ()
   // The planner expects 99.5% of the rows to pass.
   expect(400 - left).toBeGreaterThan(0.97 * 2 * claims);
 });
+
+test('the rows of one value are deleted only once', async () => {
+  const all = 'SELECT id FROM jobs FOR UPDATE SKIP LOCKED';
+  const plain = await queue("DELETE FROM jobs WHERE parent = 7 AND args = 'a'", 400);
+  const locked = await queue(
+    `DELETE FROM jobs WHERE id IN (${all}) AND parent = 7 AND args = 'a'`,
+    400,
+  );
+  expect(Math.abs(locked.left - plain.left)).toBeLessThanOrEqual(1);
+});

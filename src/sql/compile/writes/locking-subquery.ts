@@ -149,8 +149,7 @@ function shareOf(
 ): number | null {
   const bare = (text: string) => text.replace(/("[^"]+"|[a-z_]\w*)\.|[()]/gi, '');
   const inside = nodesOf(subquery);
-  const keys = equalities.map(({ text }) => text);
-  const met = [...keys, ...inside.flatMap(conditionTexts)].map(bare);
+  const met = [...equalities.map(({ text }) => text), ...inside.flatMap(conditionTexts)].map(bare);
   const isOther = (node: PlanNode) =>
     node['Relation Name'] !== undefined && context.baseOf(node) !== change.Alias;
   const [filter, ...more] = inputsOf(change).filter(
@@ -161,6 +160,7 @@ function shareOf(
   if (filter === undefined) return 1;
   // A join's estimate shrinks with the table, but the fraction that passes a filter does not.
   const isPlain = filter['Node Type'] === 'Seq Scan' && !isOther(filter) && more.length === 0;
-  if (!isPlain || conditionTexts(filter).some((text) => keys.includes(text))) return null;
+  // An equality selects fixed rows, which can run out.
+  if (!isPlain || conditionTexts(filter).some((text) => text.includes(' = '))) return null;
   return Math.min(1, filter['Plan Rows'] / Math.max(1, context.tableOf(filter).rows));
 }
