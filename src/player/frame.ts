@@ -160,7 +160,7 @@ export class FrameRecorder {
     });
     workload.failed.observe(counter(totals.errors));
     workload.unknown.observe(counter(totals.errors));
-    workload.connectionFailed.observe(counter(totals.errors));
+    workload.idleConnectionFailed.observe(counter(totals.errors));
     postgres.recoveryConflict.observe((_at, server) => totals.cancelled[server]!++);
     postgres.checkpoint.observe((_at, server) => checkpointing.add(server));
     postgres.checkpointCompleted.observe((_at, server) => checkpointing.delete(server));

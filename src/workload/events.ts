@@ -46,6 +46,8 @@ export class WorkloadEvents {
   /** A session connected to a server, or failed to. */
   readonly connected: Topic<[session: number]>;
   readonly connectionFailed: Topic<[session: number, failure: number]>;
+  /** Follows `connectionFailed` if no transaction needed the connection, so none fails with it. */
+  readonly idleConnectionFailed = new Detail<[at: number, session: number, failure: number]>();
   /** A statement of a client group got an error from a server or a proxy on the named host. */
   readonly rejected = new Detail<[group: number, code: string, message: string, host: string]>();
   /** A session learned that a database transaction ended. A script may contain several. */

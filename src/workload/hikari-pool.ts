@@ -92,6 +92,7 @@ export class HikariPool extends SharedPool<HikariSlot> {
       const why = yield* entry.keep();
       if (why === null) break;
       events.connectionFailed.emit(this.session, failureIndex(why));
+      events.idleConnectionFailed.emit(sim.now, this.session, failureIndex(why));
       pause = Math.min(LONGEST_PAUSE, 2 * pause);
       yield sim.hold(pause);
     }

@@ -320,7 +320,7 @@ export class Session {
 
   /** Connects. On failure, reports it, waits out the reconnect delay and returns false. */
   private *connect(arrival: Arrival | null = null) {
-    const { events } = this.group.context;
+    const { sim, events } = this.group.context;
     const { reconnect } = this.group.options;
     if (arrival === null) this.limitIdleWork();
     this.activity = 'connecting';
@@ -332,6 +332,7 @@ export class Session {
     }
     const failure = failureIndex(why);
     events.connectionFailed.emit(this.number, failure);
+    if (arrival === null) events.idleConnectionFailed.emit(sim.now, this.number, failure);
     if (this.guard !== null) {
       if (arrival) yield* this.failUnsent(arrival, why);
       return false;
@@ -350,6 +351,7 @@ export class Session {
     if (this.pool!.opened > had) events.connected.emit(this.number);
     if (why === null) return;
     events.connectionFailed.emit(this.number, failureIndex(why));
+    events.idleConnectionFailed.emit(sim.now, this.number, failureIndex(why));
     const { reconnect } = this.group.options;
     if (this.guard === null) yield this.pause(reconnect);
     else if (this.group.queueLength === 0)

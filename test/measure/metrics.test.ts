@@ -72,8 +72,8 @@ describe('errors', () => {
       workload.failed.emit(0, 1, failureIndex('25006'));
       workload.invoked.emit(0, 1);
       workload.unknown.emit(0, 1);
-      workload.connectionFailed.emit(4, failureIndex('08001 refused'));
-      workload.connectionFailed.emit(4, failureIndex('08001 timed out'));
+      workload.idleConnectionFailed.emit(SECOND, 4, failureIndex('08001 refused'));
+      workload.idleConnectionFailed.emit(SECOND, 4, failureIndex('08001 timed out'));
     });
     expect(get('errors')).toBe(4);
     expect(get('errors.08001')).toBe(2);

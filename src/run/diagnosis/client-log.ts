@@ -102,10 +102,10 @@ export function logClients(run: Observed): Map<string, ClientLog> {
   });
   workload.failed.observe((at, session, _, failure) => fail(at, session, FAILURES[failure]!));
   workload.unknown.observe((at, session) => fail(at, session, '08007'));
-  workload.connectionFailed.observe((at, session, failure) => {
-    const { connectionPerTransaction, limits, pool } = groups[groupOf[session]!]!.options;
-    // Otherwise the transaction that needed the connection fails too.
-    if (!connectionPerTransaction && !limits && !pool) fail(at, session, FAILURES[failure]!);
+  workload.idleConnectionFailed.observe((at, session, failure) => {
+    const { limits, pool } = groups[groupOf[session]!]!.options;
+    // A pool, or a client with a deadline or load shedding, reports only the requests that fail.
+    if (!limits && !pool) fail(at, session, FAILURES[failure]!);
   });
   postgres.statementProbes.push({
     begin({ server }, { session }) {

@@ -59,9 +59,9 @@ export function observeErrors(
   workload.unknown.observe((at, session, transaction) =>
     tell(at, session, transaction, ALL_STATES.indexOf(UNKNOWN)),
   );
-  workload.connectionFailed.observe((at, session, failure) => {
-    const { connectionPerTransaction, limits } = groups[groupOf[session]!]!.options;
-    if (connectionPerTransaction || limits) return; // counted as a failed transaction
+  workload.idleConnectionFailed.observe((at, session, failure) => {
+    // A client with a deadline or load shedding reports only the requests that fail.
+    if (groups[groupOf[session]!]!.options.limits) return;
     tell(at, session, transactions.length, STATE_OF_FAILURE[failure]!);
   });
 }
