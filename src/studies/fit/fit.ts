@@ -44,8 +44,6 @@ interface Fitted {
 /** The runs at the measured load. Balancing the times with a CPU utilization takes two. */
 const RUNS_FOR_CPU = 2;
 const MOST_RUNS = 4;
-/** Keeps the seed of the final comparison apart from those of the fit. */
-const UNSEEN_SEED = 100;
 
 /**
  * The primary of `run` is taken for the measured server. Throws `CannotCompare` if a trial is not a
@@ -90,7 +88,8 @@ export async function fitScenario(
     changes = changesFor({ times, wal, extraBuffers: extraBuffersOf(trials, calls), ...keys });
   }
   onStep('comparing with the server');
-  const verification = await verify(trials, changes, seed + UNSEEN_SEED);
+  // No run of the fit had the scenario's own seed, and `pgherd verify` repeats this comparison.
+  const verification = await verify(trials, changes, seed);
   return { changes: { ...changes, 'measured.model': recordOf(verification) }, verification };
 }
 

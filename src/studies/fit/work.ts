@@ -72,7 +72,7 @@ export async function fitWork(
     const share = own.get(key)?.foundShare(meanOf(sample)) ?? null;
     if (share !== null) foundShares.set(key, share);
   }
-  const again = await trials.probe(changesFor(factors(), foundShares), seed, [
+  const again = await trials.probe(changesFor(factors(), foundShares), seed + MOST_ROUNDS + 1, [
     ...foundShares.keys(),
   ]);
   const changed = [...again].filter(([key]) => foundShares.has(key));
