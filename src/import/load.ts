@@ -6,7 +6,7 @@ import type { Draft } from './draft.ts';
 import { type GivenHardware, measuredHardware } from './hardware.ts';
 import { measuredValues } from './measured.ts';
 import { listOf, type Notes } from './notes.ts';
-import { type Pace, setRunLength } from './run-length.ts';
+import { measuredCheckpoints, type Pace, setRunLength } from './run-length.ts';
 import { isGuessNegligible, loggedLoad, originComment, withLogged } from './shapes/logged-load.ts';
 import type { Shapes } from './shapes/shapes.ts';
 import { type Group, groupStatements } from './statements/grouping.ts';
@@ -141,7 +141,7 @@ function sumOf(paces: readonly Pace[], key: 'rate' | 'statementRate'): number {
 }
 
 function setMeasured(
-  { draft, hardware }: LoadInputs,
+  { draft, hardware, settings }: LoadInputs,
   loads: readonly ServerLoad[],
   paces: readonly Pace[],
 ): void {
@@ -155,7 +155,8 @@ function setMeasured(
     activity: activity!,
   }));
   const { seconds } = paces[0]!;
-  const period = seconds === null ? {} : { period_seconds: short(seconds) };
+  const period =
+    seconds === null ? {} : { period_seconds: short(seconds), ...measuredCheckpoints(settings) };
   const values = { ...period, ...measuredHardware(hardware), ...measuredValues(servers) };
   draft.set(
     ['measured'],

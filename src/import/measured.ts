@@ -16,7 +16,7 @@ export interface ServerCounters {
   readonly regular: readonly StatementCounters[];
   readonly otherDatabases: readonly StatementCounters[];
   /** The period's transactions, and how often they failed or waited. */
-  readonly activity?: Pick<Activity, 'transactions' | 'conflicts'>;
+  readonly activity?: Pick<Activity, 'transactions' | 'conflicts' | 'writing'>;
 }
 
 const DIGITS = 4;
@@ -35,12 +35,14 @@ export function measuredValues(servers: readonly ServerCounters[]): DraftMap {
   const time = perSecond((each) => each.time);
   const primary = servers.find(({ server }) => server === null) ?? servers[0]!;
   const others = timeOf(primary.otherDatabases) / (timeOf(wholeOf(primary)) || 1);
+  const writing = primary.activity?.writing;
   const totals = present({
     calls: rate(perSecond(({ calls }) => calls)!),
     execution_time: duration(time),
     planning_time: duration(perSecond((each) => each.planTime)),
     buffers: amount(perSecond((each) => each.buffers)),
     wal_bytes: amount(perSecond((each) => each.walBytes)),
+    writing_commits: amount(writing ? writing.transactions / primary.seconds : null),
     ...conflictValues(primary),
   });
   const statements = servers.flatMap((own) =>

@@ -24,10 +24,20 @@ const USUAL_SECONDS = 60;
 const MAX_STATEMENTS_PER_RUN = 1_000_000;
 const MIN_TRANSACTIONS_PER_RUN = 200;
 
+function checkpointSeconds(settings: Settings): number {
+  return Number(settings.get('checkpoint_timeout') ?? 300e9) / 1e9;
+}
+
+/** Returns `measured.checkpoint_timeout`, unless checkpoints do not change the server's WAL. */
+export function measuredCheckpoints(settings: Settings): { checkpoint_timeout?: string } {
+  if (settings.get('full_page_writes') === false) return {};
+  return { checkpoint_timeout: `${checkpointSeconds(settings)}s` };
+}
+
 export function setRunLength(draft: Draft, settings: Settings, pace: Pace, notes: Notes): void {
   const { seconds, rate, statementRate } = pace;
   const { activity } = draft.workload;
-  const interval = Number(settings.get('checkpoint_timeout') ?? 300e9) / 1e9;
+  const interval = checkpointSeconds(settings);
   const age = seconds === null ? null : checkpointAge(activity!, interval);
   const isOneCycle = seconds !== null && seconds < interval && (age ?? 0) >= 0;
   const wanted = isOneCycle ? seconds : USUAL_SECONDS;

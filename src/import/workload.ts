@@ -50,6 +50,8 @@ export interface Activity {
   readonly transactions: number | null;
   /** The share by which `transactions` may be off because backends report late. */
   readonly lag?: number;
+  /** Undefined if the server's transaction IDs do not show them. */
+  readonly writing?: WritingTransactions | undefined;
   /** The client connections at the time of the import; null if unknown. */
   readonly connections: number | null;
   /** Undefined if no source counts new sessions. */
@@ -62,6 +64,13 @@ export interface Activity {
   readonly sinceCheckpoint?: number;
   /** Undefined for an export. */
   readonly conflicts?: Conflicts;
+}
+
+/** The transactions of a period that wrote. */
+export interface WritingTransactions {
+  readonly transactions: number;
+  /** The standard error as a share of `transactions`; 0 if the whole period was counted. */
+  readonly error: number;
 }
 
 /** The sessions that clients opened. */

@@ -27,6 +27,8 @@ export interface ComparedTotals {
   /** The rows, and the reads into shared buffers, of the scenario's own statements. */
   readonly rows?: Compared | null;
   readonly reads?: Compared | null;
+  /** The commits of transactions that wrote. */
+  readonly writingCommits?: Compared | null;
   /** The share of the transactions that fail. The server's includes every ROLLBACK. */
   readonly errors?: Observed | null;
   readonly deadlocks?: Observed | null;

@@ -1,8 +1,14 @@
 /** Says for each kind of question whether a match supports an answer to it. */
-import { formatNumber, formatPercent } from '../kernel/format.ts';
+import { formatNumber, formatPercent, formatRoughSeconds } from '../kernel/format.ts';
 import { type ComparedTotals, type Figure, type Finding, ratioOf } from './match-findings.ts';
 
-export const QUESTIONS = { cpu: 'CPU', memory: 'memory', wal: 'WAL', locks: 'locks' } as const;
+export const QUESTIONS = {
+  cpu: 'CPU',
+  memory: 'memory',
+  wal: 'WAL',
+  commits: 'commits',
+  locks: 'locks',
+} as const;
 
 export type Question = keyof typeof QUESTIONS;
 
@@ -12,9 +18,21 @@ export interface Support {
   readonly reason: string | null;
 }
 
-export interface Supports extends Readonly<Record<Question, Support>> {
-  /** Whether corrected WAL holds at another checkpoint interval; absent without a correction. */
+export interface Supports extends Readonly<Record<Exclude<Question, 'commits'>, Support>> {
+  /** Whether the cost of a flush or of a synchronous standby holds; absent from older results. */
+  readonly commits?: Support;
+  /**
+   * Whether the WAL holds over a whole checkpoint cycle and at another interval. Absent if a whole
+   * cycle was measured and the WAL needed no correction.
+   */
   readonly checkpoints?: Support;
+}
+
+/** How the server was measured. Times are in seconds. */
+export interface Basis {
+  readonly isGroupingGuessed?: boolean;
+  readonly periodSeconds?: number | null;
+  readonly checkpointSeconds?: number | null;
 }
 
 /** The figures that are evidence of other things than CPU time. */
@@ -24,6 +42,10 @@ const FEW_READS = 0.005;
 const MOST_READ_RATIO = 2;
 /** Beyond this ratio of images, the model does not return to its pages as the server does. */
 const MOST_IMAGE_RATIO = 2;
+/** A period with this share of a checkpoint cycle has nearly the cycle's mean of images. */
+const LEAST_CYCLE_SHARE = 0.9;
+/** Each writing commit waits once, so this is also the error of a synchronous standby's cost. */
+const MOST_COMMIT_RATIO = 1.15;
 /** Buffers that are only counted are no evidence that the model uses the server's pages. */
 const MOST_EXTRA_BUFFERS = 1 / 3;
 /** Snapshots of a server's sessions cannot tell smaller differences apart. */
@@ -36,8 +58,9 @@ const LOCK_WAITERS = { slack: 0.1, ratio: 3 } as const;
 export function supportsOf(
   totals: ComparedTotals,
   findings: readonly Finding[],
-  isGroupingGuessed: boolean,
+  basis: Basis,
 ): Supports {
+  const { isGroupingGuessed = false } = basis;
   const about = (...figures: Figure[]) =>
     findings.find(({ figure }) => figures.includes(figure))?.reason;
   const poor = findings.filter(({ verdict }) => verdict === 'poor');
@@ -46,11 +69,14 @@ export function supportsOf(
   const noWal = totals.walBytes ? undefined : 'the source has no counts of WAL';
   const ofLocks = about('deadlocks', 'errors') ?? doubtOfLocks(totals, isGroupingGuessed);
   const ofWal = noWal ?? about('walBytes') ?? ofLoad;
+  const ofCycle = totals.walBytes?.server ? doubtOfCycle(basis) : undefined;
+  const ofCheckpoints = ofWal ?? ofCycle ?? doubtOfImages(totals);
   return {
     cpu: unless(doubtOfCpu(totals, findings)),
     memory: unless(about('buffers', 'rows') ?? ofLoad ?? doubtOfPages(totals)),
     wal: unless(ofWal),
-    ...(totals.uncorrected && { checkpoints: unless(ofWal ?? doubtOfImages(totals)) }),
+    ...((totals.uncorrected || ofCycle) && { checkpoints: unless(ofCheckpoints) }),
+    commits: unless(ofLoad ?? doubtOfCommits(totals, isGroupingGuessed)),
     locks: unless(ofLocks ?? about('executionTime', 'ownTime')),
   };
 }
@@ -91,6 +117,27 @@ function doubtOfPages({ buffers, reads, extraBuffers = 0 }: ComparedTotals): str
     );
   if (ratioOf(reads) <= MOST_READ_RATIO) return undefined;
   return `the model's reads are ${formatPercent(reads.model / reads.server)} of the server's`;
+}
+
+/** Full-page images are frequent after a checkpoint and then thin out, so a part of a cycle misleads. */
+export function doubtOfCycle({ periodSeconds, checkpointSeconds }: Basis): string | undefined {
+  if (!periodSeconds || !checkpointSeconds) return undefined;
+  if (periodSeconds >= LEAST_CYCLE_SHARE * checkpointSeconds) return undefined;
+  const [period, cycle] = [periodSeconds, checkpointSeconds].map(formatRoughSeconds);
+  return `the measurement lasted ${period}, and a checkpoint cycle takes ${cycle}`;
+}
+
+function doubtOfCommits(
+  { writingCommits: commits, walBytes }: ComparedTotals,
+  isGroupingGuessed: boolean,
+): string | undefined {
+  if (commits) {
+    if (ratioOf(commits) <= MOST_COMMIT_RATIO) return undefined;
+    const [model, server] = [commits.model, commits.server].map((each) => formatNumber(each));
+    return `the model has ${model} writing commits a second, and the server ${server}`;
+  }
+  if (!isGroupingGuessed || walBytes?.server === 0) return undefined;
+  return "the import had to guess which writes share a commit, and could not count the server's";
 }
 
 function doubtOfImages({ images, uncorrected }: ComparedTotals): string | undefined {

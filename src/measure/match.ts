@@ -9,7 +9,7 @@ import {
   ofTotals,
   ratioOf,
 } from './match-findings.ts';
-import { type Supports, supportsOf } from './match-support.ts';
+import { type Basis, type Supports, supportsOf } from './match-support.ts';
 
 export type { Compared, ComparedTotals, MatchVerdict } from './match-findings.ts';
 
@@ -57,7 +57,7 @@ export function matchOf(
   overlap: number | null,
   otherDatabases = 0,
   ownTime = 0,
-  isGroupingGuessed = false,
+  basis: Basis = {},
 ): Required<Match> {
   const { executionTime, planningTime, cpuUtilization } = totals;
   const whole = executionTime ? ratioOf(executionTime) : LARGEST_FACTOR;
@@ -79,7 +79,7 @@ export function matchOf(
     verdict: findings[0]?.verdict ?? 'good',
     reasons: findings.map(({ reason }) => reason),
     figures: findings.map(({ figure }) => figure),
-    supports: supportsOf(totals, findings, isGroupingGuessed),
+    supports: supportsOf(totals, findings, basis),
     totals,
     overlap,
     otherDatabases,

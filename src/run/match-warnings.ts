@@ -1,8 +1,9 @@
 /** Warns if a scenario with a server's measurements does not reproduce that server. */
 
 import { formatPercent } from '../kernel/format.ts';
+import { toSeconds } from '../kernel/time.ts';
 import type { Match, Matched } from '../measure/match.ts';
-import { QUESTIONS } from '../measure/match-support.ts';
+import { doubtOfCycle, QUESTIONS } from '../measure/match-support.ts';
 import type { Concern } from '../measure/meaning.ts';
 import { type Metrics, read } from '../measure/reading.ts';
 import { type ResourceKind, resourcesOf } from '../measure/utilization/resources.ts';
@@ -23,6 +24,12 @@ const MOST_READ_GROWTH = 5;
 /** A result depends on a resource that is this busy, and on the metrics that its checks name. */
 const DECISIVE = 0.5;
 const DEADLOCK = '40P01';
+
+const SUBJECTS = {
+  ...QUESTIONS,
+  checkpoints: 'the WAL of a whole checkpoint cycle',
+  commits: 'the number of commits that wait for a synchronous standby',
+} as const;
 
 const NOT_FITTED =
   'the scenario has measurements, but was never fitted to them, so its figures may be far off; ' +
@@ -79,22 +86,38 @@ export function readWarnings(scenario: Scenario, metrics: Metrics): Warning[] {
     .flatMap(checkedMetrics)
     .some(({ placeholders: { type, sqlstate } }) => type === 'Lock' || sqlstate === DEADLOCK);
   const writes = read(metrics).total('servers.<server>.wal.bytes') > 0;
+  const { supports } = measured.match;
   // A match that does not support CPU is poor, which has its own warning.
+  const restsOnWal = (writes && isBusy('disk', 'replay')) || names('wal', 'lag');
+  const isAnotherInterval = writes && hasAnotherInterval(scenario, measured);
   const restsOn = {
     memory: ofReads.length === 0 && (share > LEAST_READ_SHARE || names('buffers')),
-    wal: (writes && isBusy('disk', 'replay')) || names('wal', 'lag'),
+    wal: restsOnWal || isAnotherInterval,
+    checkpoints:
+      supports?.wal.isSupported &&
+      (isAnotherInterval || (restsOnWal && doubtOfCycle(measured) !== undefined)),
+    commits: read(metrics).total('waits.IPC.SyncRep') > 0,
     locks: isBusy('row-locks', 'locks') || names('locks') || namesLockWaits,
   };
-  const { supports } = measured.match;
-  const unsupported = (['memory', 'wal', 'locks'] as const).flatMap((question) =>
-    warnIf(
-      restsOn[question] && supports?.[question].isSupported === false,
-      { code: 'unsupported-question', question },
-      `this result depends on ${QUESTIONS[question]}, for which the match with the server is no ` +
-        `evidence: ${supports?.[question].reason}; see \`pgherd verify\``,
-    ),
+  const unsupported = (['memory', 'wal', 'checkpoints', 'commits', 'locks'] as const).flatMap(
+    (question) =>
+      warnIf(
+        restsOn[question] && supports?.[question]?.isSupported === false,
+        { code: 'unsupported-question', question },
+        `this result depends on ${SUBJECTS[question]}, for which the match with the server is no ` +
+          `evidence: ${supports?.[question]?.reason}; see \`pgherd verify\``,
+      ),
   );
   return [...ofReads, ...unsupported];
+}
+
+function hasAnotherInterval({ servers }: Scenario, { checkpointSeconds }: Measurements): boolean {
+  return [...servers.values()].some(
+    ({ standbyOf, settings }) =>
+      standbyOf === null &&
+      checkpointSeconds !== null &&
+      toSeconds(settings.checkpoint_timeout) !== checkpointSeconds,
+  );
 }
 
 /** A server that finds its pages in shared buffers does not show which of them repeat. */

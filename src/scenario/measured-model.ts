@@ -5,6 +5,8 @@ import type { Match } from '../measure/match.ts';
 export interface Measurements {
   /** The seconds that the counters cover; null if the rates are guesses. */
   readonly periodSeconds: number | null;
+  /** The server's checkpoint_timeout; null if it is unknown, or if the server logs no images. */
+  readonly checkpointSeconds: number | null;
   /** The primary's CPU utilization, and the cores that it refers to. */
   readonly cpuUtilization: number | null;
   readonly cores: number | null;
@@ -32,6 +34,7 @@ export interface MeasuredTotals {
   readonly planningTime: number | null;
   readonly buffers: number | null;
   readonly walBytes: number | null;
+  readonly writingCommits: number | null;
   readonly deadlocks: number | null;
   /** The share of the transactions that were rolled back, and the mean sessions in a lock wait. */
   readonly failedShare: number | null;

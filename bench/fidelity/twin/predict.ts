@@ -1,6 +1,6 @@
 /** Imports a server and answers the questions with pgherd's commands, as a user would. */
 
-import { spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -18,6 +18,7 @@ import {
   type Question,
   type StandbyQuestion,
 } from './records.ts';
+import { withLoadAfterSnapshot } from './resumed-load.ts';
 import { DATABASE, withCopy } from './server.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -29,15 +30,16 @@ export type Pgherd = (
 ) => Promise<{ status: number | null; out: string; err: string }>;
 
 /** Runs the built command of this checkout in a new process. */
-export const fromBuild: Pgherd = async (words) => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['dist/bin/main.js', ...words], {
-    cwd: ROOT,
-    env: { ...process.env, ...UNCACHED },
-    encoding: 'utf8',
-    maxBuffer: 2 ** 28,
+export const fromBuild: Pgherd = (words) =>
+  new Promise((resolve) => {
+    const options = { cwd: ROOT, env: { ...process.env, ...UNCACHED }, maxBuffer: 2 ** 28 };
+    const child = execFile(
+      process.execPath,
+      ['dist/bin/main.js', ...words],
+      options,
+      (_, out, err) => resolve({ status: child.exitCode, out, err }),
+    );
   });
-  return { status, out: stdout, err: stderr };
-};
 
 /** Imports a copy of `cluster` to the file `scenario`; returns the import's length in seconds. */
 export function importCluster(
@@ -53,12 +55,14 @@ export function importCluster(
       ...['--cpu', `${(100 * base.cpuUtilization).toFixed(1)}%`],
     ];
     const start = performance.now();
-    const { status, err } = await pgherd([
-      ...['import', server.url(DATABASE), '--period', `${base.seconds}s`],
-      ...hardware,
-      ...['--protocol', application.protocol],
-      ...['-o', scenario, '--force'],
-    ]);
+    const { status, err } = await withLoadAfterSnapshot(server, application, () =>
+      pgherd([
+        ...['import', server.url(DATABASE), '--period', `${base.seconds}s`],
+        ...hardware,
+        ...['--protocol', application.protocol],
+        ...['-o', scenario, '--force'],
+      ]),
+    );
     if (status !== 0 && status !== 1) throw new Error(`pgherd import failed: ${err}`);
     return (performance.now() - start) / 1000;
   });

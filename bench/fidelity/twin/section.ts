@@ -19,7 +19,8 @@ export const TWIN_HEADING = '## Imported applications\n';
 const METHOD = `\`npm run fidelity -- --imported\` measures all applications and rewrites
 this section alone; a whole run measures only the held-out one. Each application runs on
 a real server that is pinned to one core, under an open-loop load from ${CONNECTIONS} pgbench
-connections. The server is imported, and pgherd and a spreadsheet answer eight questions.
+connections. The server is imported from its totals, without a sample or a log, while the load runs.
+pgherd and a spreadsheet then answer eight questions.
 
 Each change is measured in several rounds, on its own copy of the data, in turns with today's load.
 The host's speed drifts, so CPU utilization and capacity are corrected: they are scaled by the CPU

@@ -4,6 +4,7 @@ import { checkPeriod } from '../../import/hardware.ts';
 import { isServerUrl } from '../../import/live/connection.ts';
 import { ImportError } from '../../import/reader.ts';
 import { printable } from '../../import/secrets.ts';
+import { toSeconds } from '../../kernel/time.ts';
 import { verificationText } from '../../report/terminal/verification.ts';
 import type { Measurements } from '../../scenario/measured-model.ts';
 import { formatProblem } from '../../scenario/problem.ts';
@@ -86,5 +87,13 @@ async function measurementsFor(
   for (const { kind, source, text } of quiet ? [] : notes)
     if (kind === 'warning') warn(io, printable(`${source}: ${text}`));
   const isGroupingGuessed = recorded?.isGroupingGuessed ?? false;
-  return { ...measurements, cpuUtilization: cpu ?? null, cores, isGroupingGuessed };
+  const { checkpoint_timeout: timeout, full_page_writes: hasImages } = primaryOf(scenario).settings;
+  const checkpointSeconds = hasImages ? toSeconds(timeout) : null;
+  return {
+    ...measurements,
+    cpuUtilization: cpu ?? null,
+    cores,
+    isGroupingGuessed,
+    checkpointSeconds,
+  };
 }

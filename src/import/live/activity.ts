@@ -15,6 +15,7 @@ import {
   noteYoungEntries,
   overOnePeriod,
 } from './period.ts';
+import { writingCalls, writingInSample, writingSinceReset } from './transaction-ids.ts';
 import { entryKey, intervalsOf, lockWaitsOf, watchCalls } from './watch.ts';
 
 export interface Sampling {
@@ -59,6 +60,8 @@ interface Clock {
   /** The sessions that have been opened; 0 before version 14. */
   sessions: number;
   connections: number;
+  /** The ID after that of the last completed transaction, in the whole cluster. */
+  next_id: number;
 }
 
 interface Snapshot {
@@ -69,7 +72,7 @@ interface Snapshot {
 }
 
 /** The counters over one period, and the snapshot that ends it. */
-interface Period extends Pick<Activity, 'seconds' | 'transactions' | 'conflicts'> {
+interface Period extends Pick<Activity, 'seconds' | 'transactions' | 'conflicts' | 'writing'> {
   readonly entries: readonly Entry[];
   readonly evictions: number | null;
   readonly last: Snapshot;
@@ -78,6 +81,8 @@ interface Period extends Pick<Activity, 'seconds' | 'transactions' | 'conflicts'
 
 /** The time for which calls are counted where the server does not record its last reset. */
 const PROBE_SECONDS = 2;
+/** Transaction IDs are counted until there are this many, or for this long. */
+const ID_PROBE = { ids: 400, seconds: 4 };
 /** A busy backend adds its commits to pg_stat_database this often. */
 const REPORT_SECONDS = 1;
 /** The import's queries before and after the snapshots of a sample, at most. */
@@ -116,7 +121,7 @@ export async function readActivity(
     return null;
   });
   if (first === null) return null;
-  const { entries, seconds, transactions, conflicts, evictions, last, sessions } =
+  const { entries, seconds, transactions, conflicts, evictions, last, sessions, writing } =
     sampleSeconds === null
       ? await sinceReset(server, extension, first, draft, sampling)
       : await sampled(server, extension, first, sampleSeconds, interrupted);
@@ -147,6 +152,7 @@ export async function readActivity(
     seconds: seconds === null ? null : Math.max(seconds, 0.001),
     transactions: transactions !== null && transactions > 0 ? transactions : null,
     ...(sampleSeconds !== null && { lag: Math.min(1, REPORT_SECONDS / seconds!) }),
+    writing,
     connections: clock.connections,
     sessions: sessions && { source: label, open: clock.connections, ...sessions },
     ...(conflicts && { conflicts }),
@@ -210,7 +216,25 @@ async function sinceReset(
     evictions,
     last,
     sessions: count > 0 ? sessions : undefined,
+    writing: await probeWriting(server, extension, last, interrupted),
   };
+}
+
+/** Watches the server for a few seconds after `first`, to see how many writes share a commit. */
+async function probeWriting(
+  server: Connection,
+  extension: Extension,
+  first: Snapshot,
+  signal: AbortSignal,
+): Promise<Activity['writing']> {
+  if (writingCalls(first.entries).size === 0) return undefined;
+  for (let second = 1; ; second++) {
+    await setTimeout(1000, undefined, { signal });
+    const later = await snapshot(server, extension);
+    const ids = later.clock.next_id - first.clock.next_id;
+    if (ids > 0 && ids < ID_PROBE.ids && second < ID_PROBE.seconds) continue;
+    return writingSinceReset(first.entries, difference(later.entries, first.entries), ids);
+  }
 }
 
 async function sampled(
@@ -233,7 +257,8 @@ async function sampled(
     ...between.map(({ calls }) => calls),
     callsOf(last.entries),
   ];
-  const entries = [...difference(last.entries, first.entries)].map(([key, entry]) => {
+  const added = difference(last.entries, first.entries);
+  const entries = [...added].map(([key, entry]) => {
     const intervals = intervalsOf(series.map((calls) => calls.get(key)));
     return { ...entry, counters: { ...entry.counters, intervals } };
   });
@@ -246,6 +271,7 @@ async function sampled(
     sessions: count > 0 ? { count, over: 1, unit: 'periods' } : undefined,
     seconds: now - first.clock.now,
     transactions: commits - first.clock.commits + rollbacks,
+    writing: writingInSample(added, last.clock.next_id - first.clock.next_id),
     conflicts: {
       rollbacks: isReset ? null : Math.max(0, rollbacks - OWN_QUERIES),
       deadlocks: isReset ? null : deadlocks - first.clock.deadlocks,
@@ -268,7 +294,8 @@ async function snapshot(server: Connection, extension: Extension): Promise<Snaps
       ${info("date_part('epoch', stats_reset)")} AS since, ${info('dealloc::float8')} AS evictions,
       date_part('epoch', stats_reset) AS database_since,
       greatest(0, xact_commit - opened) AS commits, xact_rollback::float8 AS rollbacks,
-      deadlocks::float8 AS deadlocks, numbackends - 1 AS connections, opened AS sessions
+      deadlocks::float8 AS deadlocks, numbackends - 1 AS connections, opened AS sessions,
+      txid_snapshot_xmax(txid_current_snapshot())::float8 AS next_id
     FROM pg_stat_database d, coalesce((to_jsonb(d) ->> 'sessions')::float8, 0) AS opened
     WHERE datname = current_database()`);
   const entries = new Map<string, Entry>();

@@ -59,7 +59,11 @@ export function loggedLoad(
       begins,
       beginIntervals: undefined,
     },
-    activity: { ...activity, transactions: less(activity.transactions, commits) || null },
+    activity: {
+      ...activity,
+      transactions: less(activity.transactions, commits) || null,
+      writing: undefined,
+    },
   };
 }
 

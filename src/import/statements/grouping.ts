@@ -25,6 +25,7 @@ import {
   type Role,
 } from './roles.ts';
 import type { Link } from './statement-keys.ts';
+import { writingCallsOf, writingShareOf } from './writing-commits.ts';
 
 export type { Evidence };
 
@@ -33,6 +34,8 @@ export interface Counted {
   readonly verb?: string;
   readonly calls: number;
   readonly writes: boolean;
+  readonly rows?: number | null;
+  readonly walRecords?: number | null;
   readonly intervals?: Intervals | undefined;
 }
 
@@ -269,7 +272,8 @@ class Grouping<S extends Counted> {
     const { begins, transactions } = this.evidence;
     const count = countOf(cluster);
     const commits = callsOf(cluster);
-    if (count < MIN_CALLS) return [{ kind: 'autocommit', cost: 0, begins: 0, commits }];
+    const singly = { begins: 0, commits, writingCommits: writingCallsOf(cluster) };
+    if (count < MIN_CALLS) return [{ kind: 'autocommit', cost: 0, ...singly }];
     const others = all.filter((each) => each !== cluster && countOf(each) >= MIN_CALLS);
     const isParent = others.some((each) => this.has('child', cluster, each));
     const claims = cluster.filter((claim) => all.some((c) => this.has('finishes', [claim], c)));
@@ -281,9 +285,10 @@ class Grouping<S extends Counted> {
     const mayBegin = begins !== null || (hasBlocks && writes(cluster));
     const isLikely = isLocking || (mayBegin && (isSeveral || isParent));
     const explicit = isLikely ? 0 : (isSeveral || isParent ? 0.5 : 1.5) + (writes(cluster) ? 0 : 1);
+    const writingCommits = count * Math.max(...cluster.map(writingShareOf));
     const roles: Role[] = [
-      { kind: 'autocommit', cost: isLikely ? 2 : 0, begins: 0, commits },
-      { kind: 'explicit', cost: explicit + tie, begins: count, commits: count },
+      { kind: 'autocommit', cost: isLikely ? 2 : 0, ...singly },
+      { kind: 'explicit', cost: explicit + tie, begins: count, commits: count, writingCommits },
     ];
     if (claims.length > 0) return roles;
     const hosts = others.filter((each) => each.length > 1);
@@ -298,7 +303,13 @@ class Grouping<S extends Counted> {
     if (cost === Infinity) return roles;
     return [
       ...roles,
-      { kind: 'attached', cost: Math.max(floor, cost) + tie, begins: 0, commits: 0 },
+      {
+        kind: 'attached',
+        cost: Math.max(floor, cost) + tie,
+        begins: 0,
+        commits: 0,
+        writingCommits: 0,
+      },
     ];
   }
 

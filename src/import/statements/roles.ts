@@ -1,8 +1,9 @@
 /**
- * Chooses how each cluster of statements runs, so that the BEGINs and commits add up to the
- * server's. Costs are rough negative log-likelihoods. They are flat wherever counts differ only by
- * noise, so that structure and text decide between equal weights.
+ * Chooses how each cluster of statements runs, so that the BEGINs, commits and writing commits add up
+ * to the server's. Costs are rough negative log-likelihoods. They are flat wherever counts differ
+ * only by noise, so that structure and text decide between equal weights.
  */
+import type { WritingTransactions } from '../workload.ts';
 import { inProgress } from './call-counts.ts';
 import type { Intervals } from './intervals.ts';
 
@@ -13,6 +14,8 @@ export interface Evidence {
   readonly transactions: number | null;
   /** The share by which `transactions` may be off because backends report late. */
   readonly lag?: number;
+  /** Undefined if the server's transaction IDs were not counted. */
+  readonly writing?: WritingTransactions | undefined;
   /** The calls of BEGIN in each interval of a sample. */
   readonly beginIntervals?: Intervals | undefined;
 }
@@ -24,6 +27,7 @@ export interface Role {
   readonly cost: number;
   readonly begins: number;
   readonly commits: number;
+  readonly writingCommits: number;
 }
 
 export interface Choice {
@@ -53,6 +57,11 @@ export function exceedsCommits(commits: number, { transactions, lag }: Evidence)
   return transactions !== null && beyond(commits, transactions, lag) > 0;
 }
 
+/** Whether the server counted clearly fewer transactions that write than `commits`. */
+export function exceedsWriting(commits: number, { writing }: Evidence): boolean {
+  return writing !== undefined && beyond(commits, writing.transactions, 2 * writing.error) > 0;
+}
+
 /** A guessed block may have this many statements, or this multiple of the server's mean. */
 const LARGEST_BLOCK = { statements: 20, ofMean: 2 };
 
@@ -62,7 +71,7 @@ export function largestBlock(calls: number, { transactions }: Evidence): number 
   return Math.max(LARGEST_BLOCK.statements, LARGEST_BLOCK.ofMean * mean);
 }
 
-function mismatch(begins: number, commits: number, evidence: Evidence): number {
+function mismatch(begins: number, commits: number, writing: number, evidence: Evidence): number {
   let cost = 0;
   if (evidence.begins !== null && !matchesBegins(begins, evidence)) {
     // A prepared BEGIN is undercounted, so too many of them cost less than too few.
@@ -71,6 +80,12 @@ function mismatch(begins: number, commits: number, evidence: Evidence): number {
   if (evidence.transactions !== null) {
     cost += 300 * beyond(commits, evidence.transactions, evidence.lag);
     cost += Math.min(4, 40 * beyond(evidence.transactions, commits, evidence.lag));
+  }
+  if (evidence.writing !== undefined) {
+    // Statements that the import leaves out write too, so too few cost less than too many.
+    const { transactions, error } = evidence.writing;
+    cost += 150 * beyond(writing, transactions, error);
+    cost += Math.min(8, 80 * beyond(transactions, writing, error));
   }
   return cost;
 }
@@ -88,13 +103,14 @@ export function chooseRoles(options: readonly (readonly Role[])[], evidence: Evi
 /** Makes the best change of one or two roles until none lowers the cost. */
 function descend(roles: Role[], options: readonly (readonly Role[])[], evidence: Evidence): Choice {
   for (;;) {
-    const sum = (field: 'cost' | 'begins' | 'commits') =>
+    const sum = (field: keyof Omit<Role, 'kind'>) =>
       roles.reduce((total, role) => total + role[field], 0);
     const [cost, begins, commits] = [sum('cost'), sum('begins'), sum('commits')];
+    const writing = sum('writingCommits');
     const moves = options.flatMap((each, at) =>
       each.flatMap((role) => (role === roles[at] ? [] : [moveOf(at, roles[at]!, role)])),
     );
-    const current = cost + mismatch(begins, commits, evidence);
+    const current = cost + mismatch(begins, commits, writing, evidence);
     let best = { cost: current - 1e-9, moves: [] as Move[] };
     const seconds = [NO_MOVE, ...moves];
     for (const a of moves) {
@@ -103,7 +119,13 @@ function descend(roles: Role[], options: readonly (readonly Role[])[], evidence:
         const prior = cost + a.cost + b.cost;
         if (prior >= best.cost) continue;
         const total =
-          prior + mismatch(begins + a.begins + b.begins, commits + a.commits + b.commits, evidence);
+          prior +
+          mismatch(
+            begins + a.begins + b.begins,
+            commits + a.commits + b.commits,
+            writing + a.writingCommits + b.writingCommits,
+            evidence,
+          );
         if (total < best.cost) best = { cost: total, moves: [a, b] };
       }
     }
@@ -118,9 +140,10 @@ interface Move extends Omit<Role, 'kind'> {
   readonly role: Role | null;
 }
 
-const NO_MOVE: Move = { at: -1, role: null, cost: 0, begins: 0, commits: 0 };
+const NO_MOVE: Move = { at: -1, role: null, cost: 0, begins: 0, commits: 0, writingCommits: 0 };
 
 function moveOf(at: number, from: Role, role: Role): Move {
   const [cost, begins] = [role.cost - from.cost, role.begins - from.begins];
-  return { at, role, cost, begins, commits: role.commits - from.commits };
+  const writingCommits = role.writingCommits - from.writingCommits;
+  return { at, role, cost, begins, commits: role.commits - from.commits, writingCommits };
 }

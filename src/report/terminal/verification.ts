@@ -116,7 +116,7 @@ function causeText({ statements, leftOut, advice }: Cause): string {
 
 function supportLines(verification: Verification, style: Style): string[] {
   const all = (Object.keys(QUESTIONS) as Question[]).map((question) => {
-    const lead = `  ${QUESTIONS[question].padEnd(8)}`;
+    const lead = `  ${QUESTIONS[question].padEnd(9)}`;
     const lines = wrap(answerTo(question, verification), style.width - lead.length, 4);
     return lines.map((line, i) => (i === 0 ? lead : ' '.repeat(lead.length)) + line);
   });
@@ -124,15 +124,13 @@ function supportLines(verification: Verification, style: Style): string[] {
 }
 
 function answerTo(question: Question, { supports }: Verification): string {
-  const {
-    checkpoints,
-    [question]: { reason },
-  } = supports;
+  const { checkpoints } = supports;
+  const { reason } = supports[question]!;
   if (reason !== null) return `no: ${reason}`;
   if (question !== 'wal' || !checkpoints) return 'yes';
   return checkpoints.isSupported
     ? 'yes for volume, lag and checkpoints; the correction may not hold for another schema'
-    : `yes, but not for another schema or checkpoint interval: ${checkpoints.reason}`;
+    : `only as measured, not for other checkpoints or another schema: ${checkpoints.reason}`;
 }
 
 /** The texts of the statements that the causes name, and of the listed ones that differ. */
@@ -220,6 +218,7 @@ function totalRows({ totals, overlap }: Verification, isFull: boolean): string[]
     ...row('WAL', totals.walBytes, formatBytes),
     ...before('walBytes', formatBytes),
     ...(isFull ? walCounts : []),
+    ...row('commits that write', totals.writingCommits ?? null, formatCount),
     ...row('CPU utilization', totals.cpuUtilization, (share) => formatPercent(share, 1)),
     ...count('transactions that fail', totals.errors, (share) => formatPercent(share, 1)),
     ...count('deadlocks', totals.deadlocks),

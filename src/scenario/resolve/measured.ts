@@ -43,6 +43,7 @@ export function measurementsOf(given: MeasuredFile, vcpus?: number): Measurement
   const { totals = {}, statements = {} } = given;
   return {
     periodSeconds: given.period_seconds ?? null,
+    checkpointSeconds: seconds(given.checkpoint_timeout),
     cpuUtilization: given.cpu_utilization ?? null,
     cores: given.cores ?? vcpus ?? null,
     otherDatabases: given.other_databases ?? 0,
@@ -53,6 +54,7 @@ export function measurementsOf(given: MeasuredFile, vcpus?: number): Measurement
       planningTime: seconds(totals.planning_time),
       buffers: totals.buffers ?? null,
       walBytes: totals.wal_bytes ?? null,
+      writingCommits: totals.writing_commits ?? null,
       deadlocks: totals.deadlocks ?? null,
       failedShare: totals.failed_share ?? null,
       lockWaiters: totals.lock_waiters ?? null,
@@ -94,6 +96,7 @@ function recordedMatch(
     cpuUtilization: compared(cpuUtilization, busy),
     rows: compared(rateOf(measurements, 'rows'), model.rows ?? null),
     reads: compared(rateOf(measurements, 'reads'), model.buffers_read ?? null),
+    writingCommits: compared(totals.writingCommits, model.writing_commits ?? null),
     errors: observed(totals.failedShare, model.failed_share),
     deadlocks: observed(totals.deadlocks, model.deadlocks),
     lockWaiters: observed(totals.lockWaiters, model.lock_waiters),
@@ -108,12 +111,12 @@ function recordedMatch(
 }
 
 export function matchWith(
-  { otherDatabases, statements, isGroupingGuessed }: Measurements,
+  measurements: Measurements,
   totals: ComparedTotals,
   overlap: number | null,
 ): Required<Match> {
-  const ownTime = timeRateOf(statements.values());
-  return matchOf(totals, overlap, otherDatabases, ownTime, isGroupingGuessed);
+  const ownTime = timeRateOf(measurements.statements.values());
+  return matchOf(totals, overlap, measurements.otherDatabases, ownTime, measurements);
 }
 
 /** A figure of the measured statements, per second; null if none of them has it. */

@@ -37,6 +37,7 @@ const totals = {
   planning_time: optional(duration, 'their planning time, per second'),
   buffers: optional(amount, 'the pages that they hit or read, per second'),
   wal_bytes: optional(amount, 'their WAL, per second'),
+  writing_commits: optional(amount, 'the transactions that wrote, per second'),
   failed_share: optional(
     fraction,
     "the share of the transactions that failed; a server's includes every ROLLBACK",
@@ -49,6 +50,11 @@ export const measured = section('measured', {
   period_seconds: optional(
     amount,
     'the time that the counters cover; without it, rates are guesses',
+  ),
+  checkpoint_timeout: optional(
+    duration,
+    "the server's checkpoint interval, if it logs full-page images; a shorter period does not " +
+      'show the WAL of a whole cycle',
   ),
   instance: optional(
     instanceType,

@@ -175,7 +175,7 @@ function valuesOf(
 
 function recordOf({ totals, busyCores, overlap }: Verification): Changes {
   const { executionTime, planningTime, buffers, walBytes, rows, reads, extraBuffers } = totals;
-  const { walRecords, images, uncorrected } = totals;
+  const { walRecords, images, uncorrected, writingCommits } = totals;
   return {
     ...(executionTime && { execution_time: writeRoughDuration(executionTime.model) }),
     ...(planningTime && { planning_time: writeRoughDuration(planningTime.model) }),
@@ -187,6 +187,7 @@ function recordOf({ totals, busyCores, overlap }: Verification): Changes {
       uncorrected_wal_bytes: significant(uncorrected.walBytes, 4),
       uncorrected_images: significant(uncorrected.images, 4),
     }),
+    ...(writingCommits && { writing_commits: significant(writingCommits.model, 4) }),
     ...(rows && { rows: significant(rows.model, 4) }),
     ...(reads && { buffers_read: significant(reads.model, 4) }),
     ...(extraBuffers && { extra_buffers: significant(extraBuffers, 4) }),

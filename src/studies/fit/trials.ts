@@ -2,6 +2,7 @@
 
 import { mapAt } from '../../components/wiring/values.ts';
 import { SECOND, toSeconds } from '../../kernel/time.ts';
+import { read } from '../../measure/reading.ts';
 import type { MeasuredStatement, Measurements } from '../../scenario/measured-model.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { type Problem, problemText } from '../../scenario/problem.ts';
@@ -45,6 +46,8 @@ export interface ScriptStatement {
 /** A run at the measured load, with the fitted values that it had. */
 export interface LoadTrial extends Loaded, Troubles {
   readonly fitted: FittedStatements | undefined;
+  /** The commits of transactions that wrote, in the whole run. */
+  readonly writingCommits: number;
 }
 
 /** The real CPU seconds of simulating a call and a buffer access, roughly. */
@@ -121,7 +124,14 @@ export class Trials {
     const { scenario } = run;
     const { fitted } = scenario.workload;
     const sessionCpu = sessionCpuOf(run, result);
-    return { fitted, sessionCpu, ...loadedOf(scenario, result), ...troublesOf(scenario, result) };
+    const writingCommits = read(result.metrics).amount('commits.acknowledged');
+    return {
+      fitted,
+      sessionCpu,
+      writingCommits,
+      ...loadedOf(scenario, result),
+      ...troublesOf(scenario, result),
+    };
   }
 
   private async simulate(changes: Changes, seed: number) {

@@ -142,6 +142,7 @@ function verificationOf(
       }),
     ),
     reads: beside(rateOf(measured, 'reads'), 'reads'),
+    writingCommits: compared(totals.writingCommits, writingCommitsOf(measured, loaded)),
     errors: { server: totals.failedShare, model: loaded.failedShare },
     deadlocks: { server: totals.deadlocks, model: loaded.deadlocks },
     lockWaiters: { server: totals.lockWaiters, model: loaded.lockWaiters },
@@ -203,6 +204,19 @@ function busyCoresOf(
     if (call && server === null) expected += rate * cpuOf(call);
   }
   return simulated > 0 ? (busyCores * expected) / simulated : busyCores + expected;
+}
+
+/** Scales the run's writing commits to the server's calls of the statements that log records. */
+function writingCommitsOf({ statements }: Measurements, loaded: LoadTrial): number {
+  let [simulated, expected] = [0, 0];
+  for (const [key, { rate }] of statements) {
+    const sample = loaded.samples.get(key);
+    if (!sample) continue;
+    const share = Math.min(1, sample.walRecords / sample.calls);
+    simulated += share * sample.calls;
+    expected += share * rate;
+  }
+  return simulated > 0 ? (loaded.writingCommits * expected) / simulated : 0;
 }
 
 function comparedStatement(

@@ -30,7 +30,8 @@ export function loopedRoles({ calls, intervals }: Sampled, tie: number): Role[] 
   const most = Math.min(MAX_REPEATS, BURST_ERROR * burst);
   for (let passes = Math.ceil(burst / BURST_ERROR); passes <= most; passes++) {
     const cost = LOOPED.cost + Math.abs(passes / burst - 1) + tie;
-    roles.push({ kind: 'looped', cost, begins: calls / passes, commits: calls / passes });
+    const blocks = calls / passes;
+    roles.push({ kind: 'looped', cost, begins: blocks, commits: blocks, writingCommits: blocks });
   }
   return roles;
 }

@@ -5,8 +5,9 @@
 import type { SchemaOutline } from '../../table-outline.ts';
 import { MAX_REPEATS } from '../call-counts.ts';
 import type { Counted, Evidence, Group } from '../grouping.ts';
-import { exceedsCommits, largestBlock } from '../roles.ts';
+import { exceedsCommits, exceedsWriting, largestBlock } from '../roles.ts';
 import { keysOf } from '../statement-keys.ts';
+import { writingCommitsOf } from '../writing-commits.ts';
 import { commitsOf, sizeOf, writes } from './pieces.ts';
 
 /**
@@ -34,7 +35,10 @@ export function withFewerCommits<S extends Counted>(
     groups = [...groups.filter((each) => each !== guest && each !== best.host), best.block];
     return true;
   };
-  while (exceedsCommits(commitsOf(groups.filter(writes)), evidence)) {
+  const writesTooOften = () =>
+    exceedsCommits(commitsOf(groups.filter(writes)), evidence) ||
+    exceedsWriting(writingCommitsOf(groups), evidence);
+  while (writesTooOften()) {
     const writing = groups.filter(writes).filter(isFree);
     writing.sort((a, b) => Number(a.isExplicit) - Number(b.isExplicit) || a.count - b.count);
     const blocks = writing.filter(({ isExplicit }) => isExplicit);

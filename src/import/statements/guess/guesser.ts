@@ -54,8 +54,8 @@ export class Guesser {
   ): Group<Statement>[] {
     const { schema, revisions } = this;
     const { statements, begins, beginIntervals } = selection;
-    const { source, transactions, lag = 0 } = activity;
-    const evidence = { begins, transactions, lag, beginIntervals };
+    const { source, transactions, lag = 0, writing } = activity;
+    const evidence = { begins, transactions, lag, writing, beginIntervals };
     const grouped = groupStatements(statements, evidence, linksAmong(statements, schema));
     const opened = withSettings(
       withFewerCommits(grouped, evidence, schema),

@@ -4,7 +4,9 @@
  */
 import type { SchemaOutline } from '../../table-outline.ts';
 import { byText, type Counted, type Evidence, type Group } from '../grouping.ts';
+import { exceedsWriting } from '../roles.ts';
 import { keysOf, takesKeyOf } from '../statement-keys.ts';
+import { writingCommitsOf } from '../writing-commits.ts';
 import { commitsOf, sizeOf, takeOutSingly } from './pieces.ts';
 
 /** A block of at most this many statements stays, with a count of commits and without one. */
@@ -18,20 +20,28 @@ const NEEDED = 0.75;
  */
 export function withSmallBlocks<S extends Counted>(
   groups: readonly Group<S>[],
-  { begins, transactions, lag = 0 }: Evidence,
+  evidence: Evidence,
   schema: SchemaOutline,
 ): Group<S>[] {
+  const { begins, transactions, lag = 0 } = evidence;
   const small = transactions === null ? SMALL.uncounted : SMALL.counted;
   const blocks = groups.filter(({ isExplicit }) => isExplicit);
   let spare = (transactions ?? Infinity) * (1 - Math.min(0.5, lag)) - commitsOf(groups);
   let invented = transactions === null ? 0 : commitsOf(blocks) - (begins ?? 0);
+  let writing = writingCommitsOf(groups);
   const pieces = new Map<Group<S>, Group<S>[]>();
   const large = blocks.filter((each) => sizeOf(each) > small);
   for (const block of large.sort((a, b) => sizeOf(b) - sizeOf(a))) {
     const added = block.count * (sizeOf(block) - 1);
     const claims = block.members.some(({ statement }) => keysOf(statement.sql, schema).isClaim);
-    const isInvented = !claims && invented >= NEEDED * block.count && spare >= NEEDED * added;
-    if (isInvented) invented -= block.count;
+    const addedWriting =
+      writingCommitsOf([{ ...block, isExplicit: false }]) - writingCommitsOf([block]);
+    const isInvented =
+      !claims &&
+      invented >= NEEDED * block.count &&
+      spare >= NEEDED * added &&
+      (addedWriting === 0 || !exceedsWriting(writing + addedWriting, evidence));
+    if (isInvented) [invented, writing] = [invented - block.count, writing + addedWriting];
     const reads = looseReads(block, schema, spare);
     const own = takeOutSingly(block, (statement) => isInvented || reads.has(statement));
     spare -= commitsOf(own) - block.count;
