@@ -102,3 +102,18 @@ test('an interrupted import keeps its sample, and `fit` gives it the same values
   await work.pgherd(...words, ...output);
   expect(work.read('kept.yaml')).toBe(resumed);
 });
+
+test('`verify` gives the figures with which the fit ended', async () => {
+  const query = 'UPDATE notes SET size = $1 WHERE id = $2';
+  const counters = [{ query, calls: 200, total_exec_time: 20, shared_blks_hit: 1200, rows: 200 }];
+  const file = work.path('same.yaml');
+  await work.pgherd(
+    ...['import', '--period=2s', '--no-fit', '-o', file],
+    work.write('same.sql', 'CREATE TABLE notes (id int PRIMARY KEY, size int);'),
+    work.write('same.json', JSON.stringify(counters)),
+  );
+  const fitted = await work.pgherd('fit', file, '--verbose');
+  const verified = await work.pgherd('verify', file, '--verbose');
+  expect(verified.stdout).toContain('update_notes');
+  expect(fitted.stdout).toContain(verified.stdout.trim());
+});

@@ -69,7 +69,7 @@ function application(random) {
 function counters(app, random) {
   const period = random.pick([1000, 5000, 30_000, 400_000]);
   const calls = [];
-  let [begins, commits] = [0, 0];
+  let [begins, commits, writing] = [0, 0, 0];
   for (const { isExplicit, parts, failures, weight } of app) {
     const count = Math.round(weight * period + random.normal() * Math.sqrt(weight * period));
     let reached = count;
@@ -82,14 +82,24 @@ function counters(app, random) {
         if (position++ === 1) reached -= Math.round(failures * count);
         calls.push([sql, Math.round(mean * reached + noise)]);
         if (!isExplicit) commits += calls.at(-1)[1];
+        if (!isExplicit && sql.startsWith('UPDATE')) writing += calls.at(-1)[1];
       }
     }
+    if (isExplicit) writing += count;
     if (isExplicit) [begins, commits] = [begins + count, commits + count];
   }
   // Statements arrive by execution time, which is noisy too.
   const shuffled = calls.map((each) => [random.next(), each]).sort(([a], [b]) => a - b);
   const transactions = Math.round(commits * (0.995 + 0.015 * random.next()));
-  return { calls: shuffled.map(([, each]) => each), begins: begins || null, transactions };
+  return { calls: shuffled.map(([, each]) => each), begins: begins || null, transactions, writing };
+}
+
+/** Adds the count of a short probe of transaction IDs. */
+function withIds(app, random) {
+  const { writing, ...others } = counters(app, random);
+  const error = 0.025;
+  const ids = { transactions: writing * (1 + error * random.normal()), error };
+  return { ...others, ids: writing > 0 ? ids : undefined };
 }
 
 /** The same as the sum of a sample's intervals, during which the load swells and ebbs. */
@@ -142,6 +152,8 @@ test.each([
   ['a sample', sample, true, true, 0.95, 0.95],
   ['a sample without BEGIN', sample, false, true, 0.95, 0.5],
   ['BEGIN and commit counts', counters, true, true, 0.9, 0.9],
+  ['BEGIN, commit and ID counts', withIds, true, true, 0.9, 0.9],
+  ['commit and ID counts', withIds, false, true, 0.9, 0.5],
   ['BEGIN counts', counters, true, false, 0.9, 0.9],
   ['commit counts', counters, false, true, 0.9, 0.5],
   ['neither', counters, false, false, 0.9, 0.5],
@@ -149,7 +161,7 @@ test.each([
   const ddl = [0, 1, 2, 3, 4, 5, 6, 7].flatMap(tablesOf);
   const schema = outlineOf(ddl.map((sql) => ({ source: '', sql })));
   const prepared = new Map();
-  const imported = ({ calls, begins, beginIntervals, transactions }) => {
+  const imported = ({ calls, begins, beginIntervals, transactions, ids }) => {
     const statements = calls.map(([sql, count, intervals]) => {
       if (!prepared.has(sql)) prepared.set(sql, prepareStatement(sql, 1, schema));
       return { ...prepared.get(sql), calls: count, intervals, buffers: null, walBytes: null };
@@ -157,6 +169,7 @@ test.each([
     const evidence = {
       begins: hasBegins ? begins : null,
       beginIntervals: hasBegins && begins ? beginIntervals : undefined,
+      writing: ids,
       transactions: hasCommits ? transactions : null,
     };
     const grouped = groupStatements(statements, evidence, linksAmong(statements, schema));

@@ -36,7 +36,7 @@ test.each([
   [{ planningTime: { server: 0.002, model: 0.001 } }, 'good', []],
   [{ rows: { server: 500, model: 7500 } }, 'poor', ['memory']],
   [{ walBytes: { server: 1e5, model: 2e5 } }, 'fair', ['wal']],
-  [{ errors: { server: null, model: 0.3 } }, 'poor', ['cpu', 'memory', 'wal', 'locks']],
+  [{ errors: { server: null, model: 0.3 } }, 'poor', ['cpu', 'memory', 'wal', 'commits', 'locks']],
   [{ errors: { server: 0.3, model: 0 } }, 'good', []],
   [{ deadlocks: { server: 0, model: 0.2 } }, 'poor', ['cpu', 'locks']],
   [{ deadlocks: { server: 0.01, model: 0 } }, 'good', []],
@@ -94,4 +94,24 @@ test('a statement without plans is never planned if the server counts those of o
   };
   expect(sharesOf(null, 3, 12)).toEqual(['0%', '30%', '100%']);
   expect(sharesOf(null)).toEqual([undefined]);
+});
+
+test.each([
+  [{ server: 100, model: 110 }, true, true],
+  [{ server: 100, model: 147 }, false, false],
+  [{ server: 100, model: 60 }, true, false],
+  [null, true, false],
+  [null, false, true],
+])('writing commits of %j, guessed: %s, support commits: %s', (writingCommits, isGuessed, is) => {
+  const match = matchOf({ ...EQUAL, writingCommits }, 1, 0, 0, { isGroupingGuessed: isGuessed });
+  expect(match.supports.commits.isSupported).toBe(is);
+});
+
+test.each([
+  [20, 300, false],
+  [300, 300, undefined],
+  [20, null, undefined],
+])('%d s of a cycle of %s s support checkpoints: %s', (periodSeconds, checkpointSeconds, is) => {
+  const { supports } = matchOf(EQUAL, 1, 0, 0, { periodSeconds, checkpointSeconds });
+  expect([supports.wal.isSupported, supports.checkpoints?.isSupported]).toEqual([true, is]);
 });

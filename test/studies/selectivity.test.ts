@@ -81,11 +81,31 @@ test.each([
   [0.9, ['wal']],
   [0.1, []],
 ])('with the disk at %d, a run depends on the unsupported %j', (utilization, questions) => {
-  const scenario = { measured: { match, statements: new Map() }, slo: [], expect: [] };
+  const scenario = {
+    measured: { match, statements: new Map() },
+    servers: new Map(),
+    slo: [],
+    expect: [],
+  };
   const metrics = {
     'servers.pg1.cpu.utilization': 0.3,
     'servers.pg1.disk.utilization': utilization,
     'servers.pg1.wal.bytes': 1e6,
   };
   expect(readWarnings(scenario, metrics).map(({ question }) => question)).toEqual(questions);
+});
+
+test.each([
+  [300, {}, []],
+  [900, {}, ['checkpoints']],
+  [300, { 'servers.pg1.disk.utilization': 0.9 }, ['checkpoints']],
+  [300, { 'waits.IPC.SyncRep': 0.2 }, ['commits']],
+])('after a short sample, a run with a cycle of %d s and %j warns of %j', (cycle, more, all) => {
+  const basis = { periodSeconds: 20, checkpointSeconds: 300, isGroupingGuessed: true };
+  const sampled = matchOf({ ...totals, walBytes: { server: 1e5, model: 1e5 } }, 1, 0, 0, basis);
+  const measured = { ...basis, match: sampled, statements: new Map() };
+  const primary = { standbyOf: null, settings: { checkpoint_timeout: cycle * 1e9 } };
+  const scenario = { measured, servers: new Map([['pg1', primary]]), slo: [], expect: [] };
+  const metrics = { 'servers.pg1.cpu.utilization': 0.3, 'servers.pg1.wal.bytes': 1e6, ...more };
+  expect(readWarnings(scenario, metrics).map(({ question }) => question)).toEqual(all);
 });

@@ -23,9 +23,10 @@ import {
   largestBlock,
   matchesBegins,
   type Role,
+  writingMismatch,
 } from './roles.ts';
 import type { Link } from './statement-keys.ts';
-import { writingCallsOf, writingShareOf } from './writing-commits.ts';
+import { writingCallsOf, writingCommitsOf, writingShareOf } from './writing-commits.ts';
 
 export type { Evidence };
 
@@ -73,6 +74,8 @@ const ATTACH = {
 };
 /** The cost of taking equal counts for a coincidence. */
 const SPLIT = 3;
+/** The cost of reading before a block instead of inside it. */
+const READS_OUTSIDE = 1;
 /** The gain from a role that the intervals of a sample show. */
 const OBSERVED = 10;
 /** The scores at which statements keep step, with a link between them and without. */
@@ -145,6 +148,10 @@ class Grouping<S extends Counted> {
       ...best.roles.flatMap(({ kind, begins }, at) =>
         kind === 'looped' ? [loopOf(best.clusters[at]!, begins)] : [],
       ),
+      ...having('mixed').flatMap((cluster) => {
+        const [writing, reading] = partition(cluster, (each) => each.writes);
+        return [groupOf(writing!, true), ...this.sequences(reading!)];
+      }),
       ...having('autocommit').flatMap((cluster) => this.sequences(cluster)),
     ];
     const begins = best.roles.reduce((sum, role) => sum + role.begins, 0);
@@ -291,6 +298,12 @@ class Grouping<S extends Counted> {
       { kind: 'explicit', cost: explicit + tie, begins: count, commits: count, writingCommits },
     ];
     if (claims.length > 0) return roles;
+    const reads = cluster.filter((each) => !each.writes);
+    // Only the count of writing transactions tells this from autocommit mode.
+    if (this.evidence.writing && reads.length > 0 && writes(cluster)) {
+      const counts = { begins: count, commits: count + callsOf(reads), writingCommits };
+      roles.push({ kind: 'mixed', cost: explicit + READS_OUTSIDE + tie, ...counts });
+    }
     const hosts = others.filter((each) => each.length > 1);
     const cost = Math.min(
       ...others.map((host) => this.attachCost(cluster, host, countOf(host))),
@@ -405,7 +418,8 @@ class Grouping<S extends Counted> {
         const pair = this.sharing(cluster, explicit, leadersOf);
         const single = (mayBegin ? groups : explicit).map((host) => {
           const cost = this.attachCost(cluster, statementsOf(host), host.count);
-          return { cluster, hosts: [host], cost: cost + (host.isExplicit ? 0 : 0.2) };
+          const ofBlock = (host.isExplicit ? 0 : 0.2) + this.writingCost(cluster, host);
+          return { cluster, hosts: [host], cost: cost + ofBlock };
         });
         return pair ? [{ cluster, hosts: pair, cost: sharedCost(cluster) }, ...single] : single;
       });
@@ -423,6 +437,15 @@ class Grouping<S extends Counted> {
         host.isExplicit = true;
       }
     }
+  }
+
+  /** The roles assume that an attached cluster leaves the writing commits of its host as they are. */
+  private writingCost(cluster: Cluster<S>, host: Group<S>): number {
+    if (this.evidence.writing === undefined) return 0;
+    const block = { ...host, members: [...host.members], isExplicit: true };
+    addTo(block, cluster, host.count);
+    const added = writingCommitsOf([block]) - writingCommitsOf([host]);
+    return writingMismatch(this.evidence.writing.transactions + added, this.evidence);
   }
 
   /** In autocommit mode, a job is finished by the script that claims it, however often it polls. */

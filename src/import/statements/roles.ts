@@ -22,8 +22,11 @@ export interface Evidence {
 
 /** One way for a cluster to run, with the BEGINs and commits that it would account for. */
 export interface Role {
-  /** `attached`: inside the transaction of another cluster. `looped`: a block of one loop. */
-  readonly kind: 'autocommit' | 'explicit' | 'attached' | 'looped';
+  /**
+   * `attached`: inside the transaction of another cluster. `looped`: a block of one loop. `mixed`:
+   * a block of its writes, while its reads commit by themselves.
+   */
+  readonly kind: 'autocommit' | 'explicit' | 'attached' | 'looped' | 'mixed';
   readonly cost: number;
   readonly begins: number;
   readonly commits: number;
@@ -81,13 +84,16 @@ function mismatch(begins: number, commits: number, writing: number, evidence: Ev
     cost += 300 * beyond(commits, evidence.transactions, evidence.lag);
     cost += Math.min(4, 40 * beyond(evidence.transactions, commits, evidence.lag));
   }
-  if (evidence.writing !== undefined) {
-    // Statements that the import leaves out write too, so too few cost less than too many.
-    const { transactions, error } = evidence.writing;
-    cost += 150 * beyond(writing, transactions, error);
-    cost += Math.min(8, 80 * beyond(transactions, writing, error));
-  }
-  return cost;
+  return cost + writingMismatch(writing, evidence);
+}
+
+/** The cost of missing the server's count of writing transactions. */
+export function writingMismatch(commits: number, { writing }: Evidence): number {
+  if (writing === undefined) return 0;
+  const { transactions, error } = writing;
+  // Statements that the import leaves out write too, so too few cost less than too many.
+  const tooFew = Math.min(15, 80 * beyond(transactions, commits, error));
+  return 150 * beyond(commits, transactions, error) + tooFew;
 }
 
 /** Picks one of each cluster's `options`, by local search from several starts. */

@@ -1,0 +1,53 @@
+/** Imports a real server under a load whose writes per commit are known. */
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { RealPostgres } from '../helpers/real-postgres.ts';
+import { importTexts } from './harness.ts';
+
+/** Each run of the script calls every statement once, and has two commits that write. */
+const SCRIPT = `\\set id random(1, 10000)
+SELECT v FROM a WHERE id = :id;
+BEGIN;
+UPDATE a SET v = v + 1 WHERE id = :id;
+UPDATE b SET v = v + 1 WHERE id = :id;
+COMMIT;
+UPDATE c SET v = v + 1 WHERE id = :id;
+`;
+
+let server: RealPostgres;
+let load: ReturnType<typeof spawn>;
+
+beforeAll(async () => {
+  server = await RealPostgres.start({ shared_preload_libraries: 'pg_stat_statements' });
+  const tables = ['a', 'b', 'c'].map(
+    (name) => `CREATE TABLE ${name} (id int PRIMARY KEY, v int);
+      INSERT INTO ${name} SELECT n, 0 FROM generate_series(1, 10000) n;`,
+  );
+  server.sql(
+    'postgres',
+    `CREATE EXTENSION pg_stat_statements; ${tables.join('')} ANALYZE;
+     SELECT pg_stat_statements_reset();`,
+  );
+  const words = ['-n', '-R200', '-T120', '-f', server.file('load.sql', SCRIPT)];
+  load = spawn(join(server.binaries, 'pgbench'), [...words, server.url('postgres')]);
+  await setTimeout(2000);
+});
+
+afterAll(() => {
+  load?.kill();
+  server?.stop();
+});
+
+test.each([
+  ['totals', null],
+  ['a sample', 2],
+])('an import of %s counts the writing commits', async (_, sampleSeconds) => {
+  const { scenario } = await importTexts({}, { urls: [server.url('postgres')], sampleSeconds });
+  const { totals, statements, checkpoint_timeout: cycle } = parse(scenario).measured;
+  const runs = Number.parseFloat(statements.update_c.calls);
+  expect(totals.writing_commits / runs).toBeCloseTo(2, 0.8);
+  expect(cycle).toBe('300s');
+});
