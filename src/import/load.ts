@@ -156,7 +156,9 @@ function setMeasured(
   }));
   const { seconds } = paces[0]!;
   const period =
-    seconds === null ? {} : { period_seconds: short(seconds), ...measuredCheckpoints(settings) };
+    seconds === null
+      ? {}
+      : { period_seconds: short(seconds), ...measuredCheckpoints(draft, settings) };
   const values = { ...period, ...measuredHardware(hardware), ...measuredValues(servers) };
   draft.set(
     ['measured'],

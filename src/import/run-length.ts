@@ -28,9 +28,12 @@ function checkpointSeconds(settings: Settings): number {
   return Number(settings.get('checkpoint_timeout') ?? 300e9) / 1e9;
 }
 
-/** Returns `measured.checkpoint_timeout`, unless checkpoints do not change the server's WAL. */
-export function measuredCheckpoints(settings: Settings): { checkpoint_timeout?: string } {
-  if (settings.get('full_page_writes') === false) return {};
+/** Returns `measured.checkpoint_timeout`, unless it is unknown or does not change the WAL. */
+export function measuredCheckpoints(
+  draft: Draft,
+  settings: Settings,
+): { checkpoint_timeout?: string } {
+  if (draft.settings.size === 0 || settings.get('full_page_writes') === false) return {};
   return { checkpoint_timeout: `${checkpointSeconds(settings)}s` };
 }
 

@@ -3,6 +3,7 @@
 import { rounded, significant } from '../kernel/format.ts';
 import { ValueShares } from '../sql/compile/tables/value-shares.ts';
 import type { DraftMap } from './draft.ts';
+import { rowsOf } from './statements/key-columns.ts';
 import type { SchemaOutline, TableOutline } from './table-outline.ts';
 import {
   type ColumnFigures,
@@ -58,9 +59,10 @@ export function statisticsOf(
     if (isUsed && partitions.has(table)) partitioned.push(key);
     const columns = [...(isUsed ? figures.columns : [])]
       .filter(([name]) => table.columns.has(name))
-      .map(
-        ([name, column]) => [name, columnEntry(table, name, column, words, figures.rows)] as const,
-      )
+      .map(([name, column]) => {
+        const own = withinReferenced(column, figures.rows, table.references.get(name), workload);
+        return [name, columnEntry(table, name, own, words, figures.rows)] as const;
+      })
       .filter(([, entry]) => Object.keys(entry).length > 0);
     const more = columns.length > 0 ? { columns: Object.fromEntries(columns) } : {};
     const toast = [own, ...(partitions.get(table) ?? [])].reduce(
@@ -104,6 +106,23 @@ function merged(own: TableFigures | undefined, partitions: readonly TableFigures
     return [name, { ...column, distinct: null, frequencies: null }];
   });
   return { rows, columns: new Map(columns) };
+}
+
+/**
+ * Limits a foreign key's distinct values to the rows that it refers to. ANALYZE stores their number
+ * as a share of the rows, so it grows with the table, and the surplus values would fail their check.
+ */
+function withinReferenced(
+  column: ColumnFigures,
+  rows: number | null,
+  referenced: TableOutline | undefined,
+  workload: ImportedWorkload,
+): ColumnFigures {
+  const { distinct } = column;
+  const most = referenced && rowsOf(referenced, workload);
+  if (!most || !distinct) return column;
+  const count = distinct < 0 ? -distinct * (rows ?? 0) : distinct;
+  return count > most ? { ...column, distinct: most } : column;
 }
 
 /** Keeps the figures that change the simulation and that the schema does not imply. */

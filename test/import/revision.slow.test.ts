@@ -61,3 +61,28 @@ test('a guessed statement that fails only in the trial run is left out', async (
   expect(stdout).toMatch(/a DELETE on teams .* failed with SQLSTATE 23503/);
   expect((await work.metrics('league.yaml'))['errors']).toBe(0);
 }, 300_000);
+
+test.each([
+  ['1', 0],
+  ['0.5', 1],
+])(
+  'a reference to an empty table with a null_fraction of %s fails: %d',
+  async (nulls, fails) => {
+    work.write(
+      'diary.yaml',
+      `
+duration: 2s
+servers: {pg1: {}}
+workload:
+  schema: |
+    CREATE TABLE zones (name text PRIMARY KEY);
+    CREATE TABLE events (id int PRIMARY KEY, zone text REFERENCES zones);
+  statistics: {zones: {rows: 0}, events: {rows: 500, columns: {zone: {null_fraction: ${nulls}}}}}
+  transactions: {move: UPDATE events SET zone = $1 WHERE id = $2;}
+  clients: {app: {rate: 50/s, run: move}}
+`,
+    );
+    expect(Math.sign((await work.metrics('diary.yaml'))['errors'])).toBe(fails);
+  },
+  300_000,
+);

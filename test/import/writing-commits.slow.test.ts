@@ -15,6 +15,9 @@ UPDATE a SET v = v + 1 WHERE id = :id;
 UPDATE b SET v = v + 1 WHERE id = :id;
 COMMIT;
 UPDATE c SET v = v + 1 WHERE id = :id;
+BEGIN;
+DELETE FROM a WHERE id = :id;
+ROLLBACK;
 `;
 
 let server: RealPostgres;

@@ -15,7 +15,7 @@ describe('transaction IDs', () => {
     new Map(
       rows.map(([query, calls, walRecords, isHere = true]) => [
         query,
-        { isHere, isNested: false, counters: { query, calls, walRecords } },
+        { isHere, isNested: false, counters: { query, calls, walRecords, rows: calls } },
       ]),
     );
   const period = entries(['UPDATE a', 6000, 12_000], ['INSERT b', 3000, 6000], ['SELECT', 9e4, 70]);
@@ -37,6 +37,7 @@ describe('transaction IDs', () => {
     [['SELECT elsewhere', 900, 0, false], 1000],
     [['UPDATE elsewhere', 900, 900, false], undefined],
     [['SAVEPOINT $1', 900, 0], undefined],
+    [['INSERT INTO unlogged', 900, 0], undefined],
   ])('beside %j, the IDs give %s transactions', (other, transactions) => {
     const sample = entries(['UPDATE a', 1000, 2000], other);
     expect(writingInSample(sample, 1000)?.transactions).toBe(transactions);
@@ -67,7 +68,13 @@ describe('guessed transactions', () => {
     const [schema, notes] = [outlineOf(ddl), new Notes()];
     const guesser = new Guesser(schema, { tables: new Map(), activity });
     const selection = selectStatements(activity, schema, 100, notes);
-    return writingCommitsOf(guesser.groupsOf(selection, activity, new Set(), notes)) / writing;
+    const groups = guesser.groupsOf(selection, activity, new Set(), notes);
+    const commits = groups.map(({ count, isExplicit, members }) => {
+      const updates = members.filter(({ statement }) => statement.verb === 'update');
+      const calls = updates.reduce((total, { repeats }) => total + repeats, 0);
+      return [count * (isExplicit ? Math.min(1, calls) : calls)];
+    });
+    return sum(commits) / writing;
   }
 
   const READS = [
@@ -89,6 +96,16 @@ describe('guessed transactions', () => {
     ['a loop of unrelated writes', [800, update('a'), update('b'), update('b'), update('b')]],
   ])('%s keep the number of writing commits', (_, ...real) => {
     expect(Math.abs(guessedWriting([...real, ...READS]) - 1)).toBeLessThan(0.08);
+  });
+
+  test.each([
+    ['SELECT note_change($1)', 2000, true],
+    ['SELECT note_change($1)', 30, false],
+    ['SELECT v FROM a WHERE id = $1', 2000, false],
+  ])('%s with %d WAL records in 1,000 calls writes: %s', (query, walRecords, writes) => {
+    const activity = { source: '', statements: [{ query, calls: 1000, rows: 1000, walRecords }] };
+    const { statements } = selectStatements(activity, outlineOf(ddl), 100, new Notes());
+    expect(statements[0].writes).toBe(writes);
   });
 
   test('a call that changes no row does not write', () => {

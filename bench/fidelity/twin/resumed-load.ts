@@ -11,7 +11,7 @@ import { Clients } from './clients.ts';
 import { DATABASE } from './server.ts';
 
 const POLL_MS = 10;
-/** The import watches for at most 4 s. */
+/** At the applications' rates, the import watches for at most 4 s. */
 const LOAD_MS = 5000;
 const HAS_READ = `
   SELECT FROM pg_stat_statements WHERE strpos(query, $1) > 0 AND query LIKE '%pg_stat_database%'`;

@@ -66,7 +66,7 @@ export function checkWith(
     const cut = `the load is slow to simulate, so the trial was cut to ${formatSeconds(seconds)}`;
     const warnings = [
       ...(isCut ? [`${cut}; check the row counts and indexes with \`pgherd explain\``] : []),
-      ...[texts(false), idle, slow, result ? trialWarnings(result, rate, seconds) : []].flatMap(
+      ...[result ? trialWarnings(result, rate, seconds) : [], texts(false), idle, slow].flatMap(
         firstOf,
       ),
     ];

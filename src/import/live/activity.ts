@@ -15,7 +15,12 @@ import {
   noteYoungEntries,
   overOnePeriod,
 } from './period.ts';
-import { writingCalls, writingInSample, writingSinceReset } from './transaction-ids.ts';
+import {
+  committedIds,
+  writingCalls,
+  writingInSample,
+  writingSinceReset,
+} from './transaction-ids.ts';
 import { entryKey, intervalsOf, lockWaitsOf, watchCalls } from './watch.ts';
 
 export interface Sampling {
@@ -81,8 +86,12 @@ interface Period extends Pick<Activity, 'seconds' | 'transactions' | 'conflicts'
 
 /** The time for which calls are counted where the server does not record its last reset. */
 const PROBE_SECONDS = 2;
-/** Transaction IDs are counted until there are this many, or for this long. */
-const ID_PROBE = { ids: 400, seconds: 4 };
+/** Transaction IDs are counted until one of these pairs is reached. An idle server ends it too. */
+const ID_PROBE = [
+  { ids: 400, seconds: 1 },
+  { ids: 100, seconds: 4 },
+  { ids: 0, seconds: 10 },
+];
 /** A busy backend adds its commits to pg_stat_database this often. */
 const REPORT_SECONDS = 1;
 /** The import's queries before and after the snapshots of a sample, at most. */
@@ -232,8 +241,11 @@ async function probeWriting(
     await setTimeout(1000, undefined, { signal });
     const later = await snapshot(server, extension);
     const ids = later.clock.next_id - first.clock.next_id;
-    if (ids > 0 && ids < ID_PROBE.ids && second < ID_PROBE.seconds) continue;
-    return writingSinceReset(first.entries, difference(later.entries, first.entries), ids);
+    const probe = difference(later.entries, first.entries);
+    const isEnough = ID_PROBE.some((each) => ids >= each.ids && second >= each.seconds);
+    if (!isEnough && callsByRole(probe.values()).size > 0) continue;
+    const committed = await committedIds(server, first.clock.next_id, later.clock.next_id);
+    return writingSinceReset(first.entries, probe, committed);
   }
 }
 
@@ -257,6 +269,7 @@ async function sampled(
     ...between.map(({ calls }) => calls),
     callsOf(last.entries),
   ];
+  const committed = await committedIds(server, first.clock.next_id, last.clock.next_id);
   const added = difference(last.entries, first.entries);
   const entries = [...added].map(([key, entry]) => {
     const intervals = intervalsOf(series.map((calls) => calls.get(key)));
@@ -271,7 +284,7 @@ async function sampled(
     sessions: count > 0 ? { count, over: 1, unit: 'periods' } : undefined,
     seconds: now - first.clock.now,
     transactions: commits - first.clock.commits + rollbacks,
-    writing: writingInSample(added, last.clock.next_id - first.clock.next_id),
+    writing: writingInSample(added, committed),
     conflicts: {
       rollbacks: isReset ? null : Math.max(0, rollbacks - OWN_QUERIES),
       deadlocks: isReset ? null : deadlocks - first.clock.deadlocks,

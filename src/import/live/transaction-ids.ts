@@ -2,26 +2,52 @@
  * Counts a period's writing transactions from the transaction IDs that the server assigned. Each
  * such transaction waits for a WAL flush, and for a synchronous standby if there is one.
  */
+import { logsChanges } from '../statements/counters.ts';
 import type { Activity, StatementCounters } from '../workload.ts';
+import type { Connection } from './connection.ts';
 import type { Entry } from './period.ts';
 
 type Entries = ReadonlyMap<string, Entry>;
 type Counted = Activity['writing'];
 
-/** A statement with fewer WAL records in a call only prunes pages or sets hint bits. */
-const LEAST_RECORDS = 0.5;
-/** Savepoints and other databases take IDs too, and may account for this share of them. */
+/** Savepoints, unlogged tables and other databases may account for this share of the IDs. */
 const MOST_FOREIGN_SHARE = 0.02;
 /** Fewer IDs say too little about a longer period. */
 const LEAST_IDS = 30;
+/** The outcome is looked up for at most this many IDs, evenly spaced. */
+const MOST_LOOKUPS = 2000;
 /** A probe stands for the period if this share of their writes are the same statements. */
 const LEAST_OVERLAP = 0.75;
 const SAVEPOINT = /^\s*SAVEPOINT\b/i;
-/** Version 12 does not count WAL, so the text must show a write. */
 const WRITE = /\b(?:INSERT|UPDATE|DELETE|MERGE)\b/i;
 
-function isWriter({ query, calls, walRecords }: StatementCounters): boolean {
-  return walRecords === null ? WRITE.test(query) : walRecords >= LEAST_RECORDS * calls;
+/** Counts the IDs from `first` to before `next` that committed. A rollback waits for nothing. */
+export async function committedIds(
+  server: Connection,
+  first: number,
+  next: number,
+): Promise<number> {
+  if (next <= first) return 0;
+  const step = Math.ceil((next - first) / MOST_LOOKUPS);
+  // An even step would see only one of two transactions that take turns.
+  const [row] = await server.query<{ share: number }>(`
+    SELECT avg((txid_status(id) IS DISTINCT FROM 'aborted')::int)::float8 AS share
+    FROM generate_series(${first}::bigint, ${next - 1}::bigint, ${step | 1}) AS id`);
+  return (next - first) * row!.share;
+}
+
+/** Version 12 does not count WAL, so there the text must show a write. */
+function isWriter(counters: StatementCounters): boolean {
+  return counters.walRecords === null ? WRITE.test(counters.query) : logsChanges(counters);
+}
+
+/** The calls that may have taken an ID of their own without a commit that waits. */
+function foreignCalls({ isHere, isNested, counters }: Entry): number {
+  const { query, calls, rows, walRecords } = counters;
+  if (isNested) return 0;
+  if (SAVEPOINT.test(query) || (!isHere && isWriter(counters))) return calls;
+  const isUnlogged = WRITE.test(query) && walRecords === 0;
+  return isUnlogged ? Math.min(calls, rows ?? 0) : 0;
 }
 
 /** The calls of the top-level statements that write, by the key of their entry. */
@@ -34,10 +60,7 @@ export function writingCalls(entries: Entries): Map<string, number> {
 
 /** Returns undefined if some of the period's `ids` are not those of this database's transactions. */
 export function writingInSample(period: Entries, ids: number): Counted {
-  const foreign = [...writingCalls(period)].filter(([key]) => !period.get(key)!.isHere);
-  const savepoints = [...period.values()].filter(({ counters }) => SAVEPOINT.test(counters.query));
-  const others =
-    sum(foreign.map(([, calls]) => calls)) + sum(savepoints.map(({ counters }) => counters.calls));
+  const others = sum([...period.values()].map(foreignCalls));
   return others > MOST_FOREIGN_SHARE * ids ? undefined : { transactions: ids, error: 0 };
 }
 

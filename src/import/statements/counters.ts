@@ -70,3 +70,11 @@ export function noteNested(notes: Notes, source: string, count: number): void {
   const nested = counted(count, 'nested statement');
   notes.ignored(source, `${nested}, whose load counts as that of the calling statements`);
 }
+
+/** A statement with fewer WAL records in a call only prunes pages or sets hint bits. */
+const LEAST_RECORDS = 0.5;
+
+/** Whether a statement's WAL records show that it changes rows. False if they are not counted. */
+export function logsChanges({ calls, walRecords }: StatementCounters): boolean {
+  return (walRecords ?? 0) >= LEAST_RECORDS * calls;
+}

@@ -35,6 +35,8 @@ export function setReconnects(
   const basis = unit === 'transactions' ? ", going by pg_stat_database's whole history" : '';
   draft.set([...path, 'transactions_per_connection'], mean, measured + basis);
   notes.mapped(source, `${measured}${basis}, as transactions_per_connection: ${mean}`);
+  const cold = 'the slow first calls of a new session count as the time of the statements';
+  notes.add({ kind: 'guessed', source, text: `${cold}, so a pooler may save more than it shows` });
   if (each < 1 - SLACK) {
     const effect = 'the model opens one for each transaction, so a pooler saves more than it shows';
     notes.warning(source, `${measured} are more than the imported transactions; ${effect}`);

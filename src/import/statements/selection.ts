@@ -4,7 +4,7 @@ import { counted, formatPercentDown } from '../../kernel/format.ts';
 import type { Notes } from '../notes.ts';
 import type { SchemaOutline } from '../table-outline.ts';
 import type { Activity, StatementCounters } from '../workload.ts';
-import { combine, HIDDEN_QUERY } from './counters.ts';
+import { combine, HIDDEN_QUERY, logsChanges } from './counters.ts';
 import { type CountedSetting, settingOf } from './guess/settings.ts';
 import type { Intervals } from './intervals.ts';
 import { type LockCommand, lockCommandOf } from './lock-commands.ts';
@@ -97,7 +97,8 @@ export function selectStatements(
     }
     if (prepared.kind === 'work') {
       const known = work.get(prepared.sql);
-      work.set(prepared.sql, { ...prepared, ...(known ? combine(known, counters) : counters) });
+      const own = { ...prepared, ...(known ? combine(known, counters) : counters) };
+      work.set(prepared.sql, { ...own, writes: prepared.writes || callsWritingFunction(own) });
     } else if (prepared.kind !== 'left out') control.push(counters);
     if (prepared.kind === 'begin') begin = begin ? combine(begin, counters) : counters;
   }
@@ -128,6 +129,15 @@ export function selectStatements(
     all,
     regular,
   };
+}
+
+/** Whether a statement is the call of a function, and its WAL shows that the function writes. */
+function callsWritingFunction(statement: Statement): boolean {
+  const isCall = statement.sql
+    .toLowerCase()
+    .replace(/["\s]/g, '')
+    .includes(`${statement.subject.toLowerCase()}(`);
+  return statement.subject !== '' && isCall && logsChanges(statement);
 }
 
 /** Up to this many single calls beside a regular load are chores, such as an ANALYZE by hand. */

@@ -5,10 +5,9 @@ const COUNTS_CHANGED_ROWS = ['insert', 'update', 'delete', 'merge'];
 
 /** The share of a statement's calls that write. A call that finds no row to change does not. */
 export function writingShareOf({ calls, writes, verb, rows, walRecords }: Counted): number {
-  // A function may write although the text does not show it. Pruning logs far fewer records.
-  if (!writes) return (walRecords ?? 0) >= calls ? 1 : 0;
+  if (!writes) return 0;
   const changed = COUNTS_CHANGED_ROWS.includes(verb ?? '') ? (rows ?? calls) : calls;
-  // Unlogged tables have rows but no records.
+  // The model logs the changes of unlogged tables too.
   return Math.min(calls, changed, walRecords || calls) / calls;
 }
 

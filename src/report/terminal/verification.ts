@@ -130,7 +130,7 @@ function answerTo(question: Question, { supports }: Verification): string {
   if (question !== 'wal' || !checkpoints) return 'yes';
   return checkpoints.isSupported
     ? 'yes for volume, lag and checkpoints; the correction may not hold for another schema'
-    : `only as measured, not for other checkpoints or another schema: ${checkpoints.reason}`;
+    : `only as measured, not for a whole checkpoint cycle or another interval: ${checkpoints.reason}`;
 }
 
 /** The texts of the statements that the causes name, and of the listed ones that differ. */
@@ -277,6 +277,12 @@ function notesOn(verification: Verification, isFull: boolean): string[] {
   const { totals, calls, coverage, otherDatabases, statements } = verification;
   const unended = statements.filter(({ isSimulated }) => !isSimulated).length;
   const missing = 1 - coverage - otherDatabases;
+  const ownWal = statements.reduce(
+    (sum, each) => sum + each.rate * (each.walBytes?.server ?? 0),
+    0,
+  );
+  const missingWal =
+    totals.uncorrected && totals.walBytes ? 1 - ownWal / totals.walBytes.server : 0;
   const unexplained = statements
     .filter(({ isUnexplained, rate, executionTime: time }) => {
       return isUnexplained && rate * (time?.server ?? 0) > NOTABLE * totals.executionTime!.server;
@@ -292,7 +298,10 @@ function notesOn(verification: Verification, isFull: boolean): string[] {
       verification.overlap !== null &&
       'The similarity is 100% if each statement has the same share of the time on both sides.',
     missing > 1 - LEAST_COVERAGE &&
-      `Statements that the scenario lacks take ${formatPercent(missing)} of the server's time.`,
+      `Statements that the scenario lacks take ${formatPercent(missing)} of the server's time` +
+        (missingWal > NOTABLE
+          ? `, and log ${formatPercent(missingWal)} of its WAL, which the correction does not add.`
+          : '.'),
     unended > 0 && `No call of ${counted(unended, 'statement')} finished in the model.`,
     ratioOf(calls) > SAME_LOAD &&
       `The server made ${formatCount(calls.server)} calls a second and the scenario ` +

@@ -117,6 +117,10 @@ export class PlannedTable {
     return this.definition.rows;
   }
 
+  nullShare(name: string): number {
+    return this.facts?.columns[name]?.nullFraction ?? 0;
+  }
+
   column(name: string): CatalogColumn | undefined {
     return this.catalog.columns.find((each) => each.name === name);
   }
@@ -193,7 +197,7 @@ export class PlannedTable {
     const column = this.column(name);
     if (column === undefined) return undefined;
     const value = this.placeOf(column);
-    const nulls = this.facts?.columns[name]?.nullFraction ?? 0;
+    const nulls = this.nullShare(name);
     if (nulls === 0) return value;
     const salt = this.catalog.columns.length + this.catalog.columns.indexOf(column);
     return (row) => ((hashOf(salt, row) >>> 0) / HASHES < nulls ? null : value(row));

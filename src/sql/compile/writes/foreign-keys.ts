@@ -103,7 +103,7 @@ function keyColumn(text: string | undefined, { parameters }: PlannedStatement): 
 /** Builds the check that a referenced row exists, which also locks that row. */
 function lookUpCheck(
   world: PlannedWorld,
-  { of, to, referenced }: Reference,
+  { of, to, columns, referenced }: Reference,
   keys: readonly KeyOf[],
   kind: 'insert' | 'update',
 ): CheckFor {
@@ -111,13 +111,19 @@ function lookUpCheck(
   const details: Partial<StatementDetails> = { rowLock: FOR_KEY_SHARE };
   const find = finder(world, to, referenced, { verb: 'select', details: () => details });
   const isPlanned = to.kind === 'p';
+  const isEmpty = leavesOf(world.catalog, to).every((leaf) => tableOf(world, leaf).rows === 0);
+  const isOptional = of.columns.some(({ name, notNull }) => columns.includes(name) && !notNull);
+  const isAlwaysNull = leavesOf(world.catalog, of).every((leaf) =>
+    columns.some((name) => tableOf(world, leaf).nullShare(name) === 1),
+  );
   return (environment) => ({
     ...{ kind, relations, refuses: 'none', isPlanned },
-    statementFor: () =>
-      find(
-        keys.map((key) => key(environment)),
-        environment.random,
-      ),
+    statementFor: () => {
+      const values = keys.map((key) => key(environment));
+      // With no row to refer to, a value that is unknown or stands in for null can only be null.
+      if (isEmpty && isOptional && (isAlwaysNull || values.includes('any'))) return null;
+      return find(values, environment.random);
+    },
   });
 }
 
