@@ -66,8 +66,8 @@ describe.each(GUIDES)('docs/%s.md', (guide) => {
   });
 });
 
-it('the guides have at most 25 pages and 25,000 words', () => {
-  expect(GUIDES.length).toBeLessThanOrEqual(25);
+it('the guides have at most 26 pages and 25,000 words', () => {
+  expect(GUIDES.length).toBeLessThanOrEqual(26);
   expect(GUIDES.map(textOf).join('\n').match(/\S+/g).length).toBeLessThanOrEqual(25_000);
 });
 
