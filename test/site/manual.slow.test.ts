@@ -78,6 +78,9 @@ describe('the search', () => {
     ['pgbou', 'reference/routing.html#pgbouncer'],
     ['failvoer', 'failover.html'],
     ['exit code', 'reference/exit-codes.html'],
+    ['RPO', 'failover.html#measure-downtime-rto-and-data-loss-rpo'],
+    ['replication lag', 'replication.html#measure-replication-lag'],
+    ['recovery conflict', 'replication.html#recovery-conflicts'],
   ])('%s finds %s first', (query, address) => {
     const hits = search(query);
     expect(hits[0]?.address).toBe(`manual/${address}`);
@@ -86,8 +89,8 @@ describe('the search', () => {
   });
 
   test.each([
-    ['failover data loss', 'failover.html#measure-downtime-and-lost-commits'],
-    ['conflict with recovery', 'replication.html#run-reports-on-a-standby'],
+    ['failover data loss', 'failover.html#measure-downtime-rto-and-data-loss-rpo'],
+    ['conflict with recovery', 'replication.html#recovery-conflicts'],
     ['slot disk full', 'replication.html#add-more-standbys'],
     ['two datacenters etcd', 'failover.html#usual-mistakes'],
     ['how do I read from a replica?', 'routing.html#send-reads-to-standbys'],
