@@ -110,7 +110,7 @@ function merged(own: TableFigures | undefined, partitions: readonly TableFigures
 
 /**
  * Limits a foreign key's distinct values to the rows that it refers to. ANALYZE stores their number
- * as a share of the rows, so it grows with the table, and the surplus values would fail their check.
+ * as a share of the rows, so it grows with the table, and the surplus would fail its check.
  */
 function withinReferenced(
   column: ColumnFigures,

@@ -119,7 +119,7 @@ function doubtOfPages({ buffers, reads, extraBuffers = 0 }: ComparedTotals): str
   return `the model's reads are ${formatPercent(reads.model / reads.server)} of the server's`;
 }
 
-/** Full-page images are frequent after a checkpoint and then thin out, so a part of a cycle misleads. */
+/** Returns why the period is too short, if it is. Full-page images thin out during a cycle. */
 export function doubtOfCycle({ periodSeconds, checkpointSeconds }: Basis): string | undefined {
   if (!periodSeconds || !checkpointSeconds) return undefined;
   if (periodSeconds >= LEAST_CYCLE_SHARE * checkpointSeconds) return undefined;

@@ -58,7 +58,7 @@ export function writingCalls(entries: Entries): Map<string, number> {
   return new Map(writers.map(([key, { counters }]) => [key, counters.calls]));
 }
 
-/** Returns undefined if some of the period's `ids` are not those of this database's transactions. */
+/** Counts the period's `ids`. Returns undefined if some are not this database's commits. */
 export function writingInSample(period: Entries, ids: number): Counted {
   const others = sum([...period.values()].map(foreignCalls));
   return others > MOST_FOREIGN_SHARE * ids ? undefined : { transactions: ids, error: 0 };

@@ -439,7 +439,7 @@ class Grouping<S extends Counted> {
     }
   }
 
-  /** The roles assume that an attached cluster leaves the writing commits of its host as they are. */
+  /** The cost of changing a host's writing commits, which the roles took to stay the same. */
   private writingCost(cluster: Cluster<S>, host: Group<S>): number {
     if (this.evidence.writing === undefined) return 0;
     const block = { ...host, members: [...host.members], isExplicit: true };

@@ -1,7 +1,7 @@
 /**
- * Chooses how each cluster of statements runs, so that the BEGINs, commits and writing commits add up
- * to the server's. Costs are rough negative log-likelihoods. They are flat wherever counts differ
- * only by noise, so that structure and text decide between equal weights.
+ * Chooses how each cluster of statements runs, so that the BEGINs, commits and writing commits add
+ * up to the server's. Costs are rough negative log-likelihoods. They are flat wherever counts
+ * differ only by noise, so that structure and text decide between equal weights.
  */
 import type { WritingTransactions } from '../workload.ts';
 import { inProgress } from './call-counts.ts';

@@ -130,7 +130,7 @@ function answerTo(question: Question, { supports }: Verification): string {
   if (question !== 'wal' || !checkpoints) return 'yes';
   return checkpoints.isSupported
     ? 'yes for volume, lag and checkpoints; the correction may not hold for another schema'
-    : `only as measured, not for a whole checkpoint cycle or another interval: ${checkpoints.reason}`;
+    : `only as measured, not for every checkpoint interval: ${checkpoints.reason}`;
 }
 
 /** The texts of the statements that the causes name, and of the listed ones that differ. */
