@@ -64,6 +64,20 @@ describe('the process', () => {
     expect(readdirSync(folder)).toEqual(['it.yaml', 'started']);
   });
 
+  it('prints the variants that had finished before an interrupt', async () => {
+    const started = join(folder, 'second-started');
+    const file = scenario(`runs: {quick: {}, endless: {takes: 60000, touches: ${started}}}`);
+    const child = start(['run', file, '--jobs', '1', '--json', join(folder, 'out.json')]);
+    const ended = finished(child);
+    while (!existsSync(started)) await new Promise((resolve) => setTimeout(resolve, 20));
+    child.kill('SIGINT');
+    const { status, out } = await ended;
+    expect(status).toBe(130);
+    expect(out).toMatch(/^Unfinished: interrupted after 1 of 2 variants\./);
+    expect(out).not.toContain('endless');
+    expect(readdirSync(folder)).not.toContain('out.json');
+  });
+
   it('exits quietly when its output pipe closes', async () => {
     const variants = Array.from({ length: 400 }, (_, i) => `v${i}: {}`).join(', ');
     const child = start(['run', scenario(`runs: {${variants}}`), '--json', '-']);

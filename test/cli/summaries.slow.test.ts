@@ -8,6 +8,7 @@ import { readRecord } from '../../src/cli/claims/record.ts';
 import { findScenario } from '../../src/cli/files.ts';
 import { runProgram } from '../../src/cli/program.ts';
 import { SCENARIO_ALIASES } from '../../src/cli/scenario-aliases.ts';
+import { DESIGNS, SUFFIXES } from '../../src/components/wiring/catalog.ts';
 import { renderClaims } from '../../src/report/claims-text.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
 import { BUNDLED } from '../helpers/in-process.ts';
@@ -30,6 +31,11 @@ test.each(['list', 'designs', 'metrics', 'faults', 'instances', 'settings'])(
   '%s fits one screen',
   async (command) => expectOneScreen(await printed(command)),
 );
+
+test('designs names every design and every addition', async () => {
+  const names = (await printed('designs')).match(/(?<=^ {2}\+?)[a-z][\w-]*/gm);
+  expect(names).toEqual([...DESIGNS, ...SUFFIXES].map(({ name }) => name));
+});
 
 test('a topic is counted in the summary, and lists exactly the files of its folder', async () => {
   const files = readdirSync(join(BUNDLED, 'replication')).filter((file) => file.endsWith('.yaml'));

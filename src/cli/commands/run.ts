@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Causes } from '../../components/outage-causes.ts';
+import { counted } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/statistics/summary.ts';
 import { reportAssets } from '../../platform/assets.ts';
@@ -33,6 +34,7 @@ import type { Io } from '../io.ts';
 import { pageCommand } from '../page-command.ts';
 import { Progress } from '../progress.ts';
 import { styleFor } from '../terminal.ts';
+import { finishedRuns } from './finished-runs.ts';
 import { formatOf, historyFiles, writeHistories } from './histories.ts';
 import { replayCommand } from './replay.ts';
 
@@ -64,7 +66,10 @@ export async function runCommand(file: string, options: RunOptions, io: Io): Pro
   const plan = await prepare(file, options, io);
   if (!plan.ok) return refuse(plan.messages, io);
   const played = await play(plan, file, options, io);
-  if ('status' in played) return played.status;
+  if ('status' in played) {
+    await printFinished(plan, played.finished ?? [], options, io);
+    return played.status;
+  }
   const { runs, isPartial, internalErrors } = played;
   const unwritten = options.history ? writeHistories(options.history, runs) : null;
   if (unwritten !== null) return refuse([`pgherd: ${unwritten}`], io);
@@ -85,6 +90,22 @@ export async function runCommand(file: string, options: RunOptions, io: Io): Pro
   );
   if (internalErrors.length > 0) return EXIT.programFault;
   return isPartial && status !== EXIT.programFault ? EXIT.badInput : status;
+}
+
+/** Prints the variants that had finished before an interrupt. It writes no file. */
+async function printFinished(
+  { scenario, tasks }: Plan,
+  runs: RunResult[],
+  options: RunOptions,
+  io: Io,
+): Promise<void> {
+  if (runs.length === 0 || options.quiet || printedFormats(options).length > 0) return;
+  const report = withPriceWarning(await reportOf(scenario, runs, options, io));
+  const all = counted(new Set(tasks.map(({ run }) => run)).size, 'variant');
+  const style = styleFor(io.stdout, io.env);
+  const render = options.verbose ? renderText : renderBrief;
+  io.stdout.write(`Unfinished: interrupted after ${firstOfEach(runs).length} of ${all}.\n\n`);
+  io.stdout.write(render({ showsBill: options.bill ?? false, ...report }, style));
 }
 
 export interface Plan {
@@ -156,10 +177,13 @@ export function refuse(messages: readonly string[], io: Io): ExitStatus {
   return EXIT.badInput;
 }
 
-/** The results of a plan. `isPartial` means some runs were rejected, with an error printed. */
+/**
+ * The results of a plan. `isPartial` means some runs were rejected, with an error printed.
+ * `finished` has the variants that were complete at an interrupt.
+ */
 type Played =
   | { runs: RunResult[]; isPartial: boolean; internalErrors: StoppedVariant[] }
-  | { status: ExitStatus };
+  | { status: ExitStatus; finished?: RunResult[] };
 
 export async function play(plan: Plan, file: string, options: RunOptions, io: Io): Promise<Played> {
   const { scenario } = plan;
@@ -167,8 +191,12 @@ export async function play(plan: Plan, file: string, options: RunOptions, io: Io
   const tasks = withReferencedTasks(scenario.runs, plan.tasks, sharesSeed);
   if (!options.quiet)
     for (const each of warnedFirst(scenario, options)) warn(io, formatProblem(each));
-  const executed = await execute({ ...plan, tasks }, options, io);
-  if (io.interrupted.aborted) return { status: EXIT.interrupted };
+  const done = new Map<Task, TaskOutcome>();
+  const executed = await execute({ ...plan, tasks }, options, io, done);
+  if (io.interrupted.aborted) {
+    const finished = finishedRuns(scenario.runs, plan.tasks, done, sharesSeed);
+    return { status: EXIT.interrupted, finished };
+  }
   const stopped = new Map<string, StoppedVariant>();
   for (const [index, outcome] of executed.entries()) {
     const { run, seed } = tasks[index]!;
@@ -250,7 +278,13 @@ function tasksOf(scenario: LoadedScenario, chosen: readonly number[], options: R
   });
 }
 
-async function execute(plan: Plan, options: RunOptions, io: Io): Promise<TaskOutcome[]> {
+/** Runs the tasks, and adds each outcome to `done` as it arrives. */
+async function execute(
+  plan: Plan,
+  options: RunOptions,
+  io: Io,
+  done: Map<Task, TaskOutcome>,
+): Promise<TaskOutcome[]> {
   const { source, scenario, tasks } = plan;
   const { runs } = scenario;
   const shown = shownNames(scenario);
@@ -264,7 +298,10 @@ async function execute(plan: Plan, options: RunOptions, io: Io): Promise<TaskOut
     { source, set: options.set ?? [], runs, tasks, jobs, history, continuesAfterErrors: true },
     {
       onProgress: (task, seconds) => progress.advance(task, seconds),
-      onDone: (task) => progress.complete(task),
+      onDone: (task, outcome) => {
+        done.set(tasks[task]!, outcome);
+        progress.complete(task);
+      },
       signal: io.interrupted,
     },
   );

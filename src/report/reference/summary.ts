@@ -4,14 +4,17 @@ import { blocksText } from '../terminal/blocks.ts';
 import { type Style, shorten, wrap } from '../terminal/style.ts';
 import type { Entry, Listing } from './listing.ts';
 
-/** Lists the topics with their first names, or the entries themselves if there is one topic. */
+/** Up to this many entries get a line each. */
+const MOST_LISTED = 32;
+
+/** Lists the topics with their first names, or the entries if they are few or have one topic. */
 export function listingSummary({ noun, groups }: Listing, command: string, style: Style): string {
   const topics = new Map<string, Entry[]>();
   for (const { title, entries } of groups)
     topics.set(title, [...(topics.get(title) ?? []), ...entries]);
   const all = [...topics.values()].flat();
   const rows: NamedRow[] =
-    topics.size === 1
+    topics.size === 1 || all.length <= MOST_LISTED
       ? all.map(({ name, description }) => [name, description])
       : [...topics].map(([title, entries]) => [
           title,
