@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import { readApplication } from '../../bench/fidelity/twin/application.ts';
 import { RESOLUTION, searchCapacity } from '../../bench/fidelity/twin/capacity.ts';
-import { capacitiesToKeep, capacityPart } from '../../bench/fidelity/twin/capacity-record.ts';
 import { QUESTIONS } from '../../bench/fidelity/twin/records.ts';
 import { measureRounds } from '../../bench/fidelity/twin/rounds.ts';
 import { comparison } from '../../bench/fidelity/twin/section.ts';
@@ -112,12 +111,12 @@ describe('the report', () => {
   });
 
   /** Returns a result whose capacities were read on a host at half the speed of the import. */
-  function result(pgherd, values, earlierCapacities = []) {
+  function result(pgherd, values) {
     const none = Object.fromEntries(QUESTIONS.map((question) => [question, null]));
     const answers = { pgherd: { ...none, capacity: pgherd }, spreadsheet: none };
     const capacity = values.map((value) => ({ value, today: [0.3, 0.5] }));
     const prediction = { commit: 'abc', match: null, ...answers };
-    return { base, prediction, truth: { readings: { capacity } }, earlierCapacities };
+    return { base, prediction, truth: { readings: { capacity } } };
   }
 
   test('a row has the median, the spread before and after the correction, and the verdict', () => {
@@ -125,15 +124,5 @@ describe('the report', () => {
     const text = comparison(readApplication('courses'), shown.prediction, shown);
     expect(text).toContain('| 1,000 | 800 to 1,200 | 400 to 600 | 900 (-10%) | yes |');
     expect(text).toContain('within the spread on 1 of 1.');
-  });
-
-  test('a new measurement keeps the capacity of the old one, and a new prediction does not', () => {
-    const old = result(1200, [500]);
-    expect(capacitiesToKeep(old, result(900, [500]))).toEqual([]);
-    const kept = capacitiesToKeep(old, result(900, [600]));
-    const text = capacityPart([['shop', result(900, [600], kept)]]);
-    expect(text).toContain('1 were too high and 1 too low');
-    expect(text).toContain('| 1,000 | 1,200 | +20% |');
-    expect(text).toContain('| 1,200 | 900 | -25% |');
   });
 });

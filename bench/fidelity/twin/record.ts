@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { currentCommit, VERSION } from '../../provenance.ts';
 import { type Application, applicationNames, readApplication } from './application.ts';
-import { capacitiesToKeep } from './capacity-record.ts';
 import { measureBase, measureTruth } from './measure.ts';
 import type { Step, TwinOptions } from './options.ts';
 import { importCluster, predict } from './predict.ts';
@@ -51,8 +50,7 @@ export async function recordTwin(
       mkdirSync(dirname(resultFile(name)), { recursive: true });
       const stored = readRecord<Result>(resultFile(name));
       if (options.questions.length === QUESTIONS.length) {
-        const earlierCapacities = capacitiesToKeep(stored, result);
-        writeRecord(resultFile(name), { ...result, earlierCapacities });
+        writeRecord(resultFile(name), result);
       } else if (stored && options.questions.join() === OF_LATENCY.join()) {
         writeRecord(resultFile(name), { ...stored, latencies: result });
       } else continue;
@@ -70,7 +68,7 @@ async function runSteps(
   folder: string,
   options: TwinOptions,
   log: (text: string) => void,
-): Promise<Omit<Result, 'earlierCapacities'> | null> {
+): Promise<Result | null> {
   const { steps, questions, seconds } = options;
   const cluster = join(folder, 'data');
   const file = (step: Step) => join(folder, `${step}.json`);

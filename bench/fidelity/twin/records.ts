@@ -111,18 +111,6 @@ export interface Truth {
   readonly readings: Readonly<Partial<Record<Question, readonly Reading[]>>>;
 }
 
-/** A predicted capacity and the real one, in transactions per second. */
-export interface CapacityComparison {
-  readonly commit: string;
-  /** Today's CPU utilization at the import. */
-  readonly cpuUtilization: number;
-  readonly rounds: number;
-  readonly real: number;
-  /** True if the server passed every load that was tried, up to `real`. */
-  readonly isLowerBound?: boolean;
-  readonly pgherd: number;
-}
-
 export interface Result {
   /** The version of pgherd that made the prediction. */
   readonly version: string;
@@ -131,8 +119,6 @@ export interface Result {
   readonly truth: Truth;
   /** A later measurement of the questions `OF_LATENCY` alone, which replaces their answers. */
   readonly latencies?: Pick<Result, 'base' | 'prediction' | 'truth'>;
-  /** The capacities of the results that this one replaced, oldest first. */
-  readonly earlierCapacities: readonly CapacityComparison[];
 }
 
 /** Returns null if the file does not exist. */

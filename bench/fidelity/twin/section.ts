@@ -2,7 +2,6 @@
 import { percent, signedError, table } from '../markdown.ts';
 import type { Application } from './application.ts';
 import { RESOLUTION } from './capacity.ts';
-import { capacityPart } from './capacity-record.ts';
 import { CONNECTIONS } from './clients.ts';
 import { DEFINITIONS } from './questions.ts';
 import {
@@ -76,8 +75,7 @@ export function twinSection(results: readonly (readonly [Application, Result])[]
       comparison(application, prediction, result),
     ].join('\n');
   });
-  const capacities = capacityPart(results.map(([{ name }, result]) => [name, result]));
-  return [TWIN_HEADING, METHOD, ...parts, capacities].join('\n');
+  return [TWIN_HEADING, METHOD, ...parts].join('\n');
 }
 
 /** Says how the changes were measured, and how much the host's speed varied meanwhile. */
