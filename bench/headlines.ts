@@ -1,26 +1,8 @@
-/** Keeps the README's tables of headline figures in step with the reports. */
-
-/** The README's rows, each with the text that starts its row in the report's overview. */
-const FROM_OVERVIEW = [
-  ['CPU-bound throughput', /mostly CPU-bound.*\| throughput/],
-  ['Throughput with synchronous replication', /synchronous replication.*\| throughput/],
-  ['WAL per transaction', /\| WAL per transaction/],
-] as const;
-
-/** Returns `readme` with the median errors of the overview in `report`. */
-export function withHeadlines(readme: string, report: string): string {
-  let text = readme;
-  for (const [label, start] of FROM_OVERVIEW) {
-    const row = new RegExp(`${start.source} \\| \\d+ \\| ([^,|]+).*? \\| ([^,|]+?)(?:,| \\|)`);
-    const [, calibrated, plain] = row.exec(report) ?? [];
-    if (calibrated && plain) text = withCells(text, label, { 3: plain, 4: calibrated });
-  }
-  return text;
-}
+/** Keeps the README's table of times in step with the speed report. */
 
 /** The README's rows, each with the start of its command in the speed report. */
 const FROM_COMMANDS = [
-  ['Run a failover in two variants', 'run async-failover'],
+  ['Run a failover across three regions', 'run async-failover'],
   ['Compare four designs', 'compare --designs'],
   ['Import and fit 50 statements', 'import'],
   ['Drill a cluster in three zones', 'drill'],

@@ -1,12 +1,5 @@
-import { execFileSync } from 'node:child_process';
-import {
-  appendFileSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -30,45 +23,32 @@ function pgherd(...words: string[]): string {
 }
 
 describe('the README', () => {
-  it('begins with a whole scenario and its answer', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'pgherd-readme-'));
-    const scenario = join(folder, 'failover.yaml');
-    writeFileSync(scenario, blocks('yaml')[0]!);
-    const output = pgherd('run', scenario);
-    rmSync(folder, { recursive: true });
-    expect(output).toContain(blocks('text')[0]);
-  });
-
   it('has two commands before its first section: one runs, one installs and tests', () => {
     expect(README.indexOf('```sh')).toBeLessThan(README.indexOf('\n## '));
     const lines = blocks('sh')[0]!.trim().split('\n');
     expect(lines).toHaveLength(2);
     const [run, test] = lines as [string, string];
-    const file = /^npm ci && npx pgherd run (\S+)$/.exec(run)?.[1];
-    expect(existsSync(`${ROOT}${file}`)).toBe(true);
-    expect(pgherd('run', file!)).toContain('! sync');
-    expect(test).toBe('npm cit');
+    const name = /^npm ci && npx pgherd run (\S+)$/.exec(run)?.[1];
+    expect(pgherd('run', name!)).toContain(blocks('text')[0]);
+    expect(test).toBe('npm ci && npm test');
     const { scripts } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
     expect(scripts.test).toBe('vitest run --project fast');
+    expect(readFileSync(`${ROOT}.ci/run`, 'utf8')).toContain(test);
   });
 
-  it('names exactly the commands that exist', () => {
-    const named = [...README.matchAll(/`pgherd (\w+)/g)].map(([, name]) => name!);
-    const help = pgherd('--help');
-    const known = [...help.matchAll(/^ {2}(\w+)/gm)].map(([, name]) => name!);
-    const built = known.filter((name) => name !== 'help');
-    expect(new Set(named)).toEqual(new Set(built));
+  it('names only commands that exist', () => {
+    const named = [...README.matchAll(/npx pgherd (\w+)/g)].map(([, name]) => name!);
+    const known = [...pgherd('--help').matchAll(/^ {2}(\w+)/gm)].map(([, name]) => name!);
+    expect(named.length).toBeGreaterThan(3);
+    expect(known).toEqual(expect.arrayContaining(named));
   });
 
-  // test/import/live-server.slow.test.ts imports from a URL.
-  it('has a snippet that extends an imported scenario', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'pgherd-readme-'));
-    const [dump, scenario] = [join(folder, 'shop.sql'), join(folder, 'shop.yaml')];
-    writeFileSync(dump, 'CREATE TABLE accounts (id bigint PRIMARY KEY, balance numeric);');
-    pgherd('import', dump, '-o', scenario);
-    appendFileSync(scenario, blocks('yaml')[1]!);
-    const output = pgherd('run', scenario, '--set', 'duration=15s');
-    rmSync(folder, { recursive: true });
-    expect(output).toMatch(/✓ base .*\n✓ synchronous /);
+  it('has a scenario in which a hunt finds a split brain', () => {
+    const cwd = mkdtempSync(join(tmpdir(), 'pgherd-readme-'));
+    writeFileSync(join(cwd, 'unfenced.yaml'), blocks('yaml')[0]!);
+    const words = [PGHERD, 'hunt', 'unfenced.yaml'];
+    const { status, stdout } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+    rmSync(cwd, { recursive: true });
+    expect([status, stdout]).toEqual([1, expect.stringContaining('noSplitBrain is violated')]);
   });
 });

@@ -20,7 +20,6 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import { PostgresMissing } from '../../test/helpers/real-postgres.ts';
-import { withHeadlines } from '../headlines.ts';
 import { CITUS_HEADING, planCitus } from './citus/section.ts';
 import { planCloud } from './cloud/plan.ts';
 import { writeErrorRanges } from './cloud/record.ts';
@@ -49,7 +48,6 @@ import { withTwin } from './twin/section.ts';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = resolve(ROOT, 'bench/fidelity/data');
 const REPORT = resolve(ROOT, 'reports/fidelity.md');
-const README = resolve(ROOT, 'README.md');
 const USAGE =
   'npm run fidelity -- [--data DIR] [--only NAMES] [--defaults] [--json FILE] [--no-ablations]\n' +
   '                    [--no-twin] [--jobs N]\n' +
@@ -205,11 +203,10 @@ function planSummary({ folder, json }: Arguments, out: Outputs['out']): Planned<
   };
 }
 
-/** Writes the report, then the error ranges and the README's figures, and prints its path. */
+/** Writes the report, then the error ranges, and prints its path. */
 function writeReport(text: string, out: Outputs['out'] | null): void {
   writeFileSync(REPORT, text);
   writeErrorRanges();
-  writeFileSync(README, withHeadlines(readFileSync(README, 'utf8'), text));
   out?.write(`${REPORT}\n`);
 }
 
