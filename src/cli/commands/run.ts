@@ -30,11 +30,11 @@ import {
   writeExports,
 } from '../exports.ts';
 import { findScenario } from '../files.ts';
+import { finishedRuns } from '../finished-runs.ts';
 import type { Io } from '../io.ts';
 import { pageCommand } from '../page-command.ts';
 import { Progress } from '../progress.ts';
 import { styleFor } from '../terminal.ts';
-import { finishedRuns } from './finished-runs.ts';
 import { formatOf, historyFiles, writeHistories } from './histories.ts';
 import { replayCommand } from './replay.ts';
 
@@ -299,7 +299,7 @@ async function execute(
     {
       onProgress: (task, seconds) => progress.advance(task, seconds),
       onDone: (task, outcome) => {
-        done.set(tasks[task]!, outcome);
+        if (outcome) done.set(tasks[task]!, outcome);
         progress.complete(task);
       },
       signal: io.interrupted,
