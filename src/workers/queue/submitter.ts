@@ -150,7 +150,7 @@ export class Submitter {
   }
 
   private settle({ batch, hooks }: Call, id: string, outcome: TaskOutcome): void {
-    for (const task of batch.settle(id, outcome)) hooks.onDone(task);
+    for (const task of batch.settle(id, outcome)) hooks.onDone(task, outcome);
   }
 
   /** Renews the lease, takes tasks back from dead workers, and queues lost tasks again. */
