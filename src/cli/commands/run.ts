@@ -16,6 +16,7 @@ import { firstOfEach } from '../../report/verdicts.ts';
 import { earlyWarnings } from '../../report/warnings.ts';
 import { formatProblem, type Problem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
+import { finishedRuns } from '../../workers/finished-runs.ts';
 import type { LoadedScenario, Source } from '../../workers/model.ts';
 import { judgeOutcomes, withReferencedTasks } from '../../workers/referenced-tasks.ts';
 import { inputsOf } from '../../workers/source-files.ts';
@@ -30,7 +31,6 @@ import {
   writeExports,
 } from '../exports.ts';
 import { findScenario } from '../files.ts';
-import { finishedRuns } from '../finished-runs.ts';
 import type { Io } from '../io.ts';
 import { pageCommand } from '../page-command.ts';
 import { Progress } from '../progress.ts';

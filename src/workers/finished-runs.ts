@@ -1,8 +1,8 @@
 /** Selects the results that an interrupted `pgherd run` can still report. */
 import type { RunResult } from '../measure/result.ts';
-import type { PlannedRun } from '../workers/model.ts';
-import { judgeOutcomes } from '../workers/referenced-tasks.ts';
-import type { Task, TaskOutcome } from '../workers/tasks.ts';
+import type { PlannedRun } from './model.ts';
+import { judgeOutcomes } from './referenced-tasks.ts';
+import type { Task, TaskOutcome } from './tasks.ts';
 
 /**
  * Returns the results of the variants whose `wanted` tasks are all `done`, in the order of the
