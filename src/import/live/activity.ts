@@ -40,8 +40,10 @@ const EXTENSION = `
     has_schema_privilege(extnamespace, 'USAGE') AS is_usable
   FROM pg_extension WHERE extname = 'pg_stat_statements'`;
 
-const LAST_CHECKPOINT =
-  "SELECT date_part('epoch', checkpoint_time) AS at FROM pg_control_checkpoint()";
+/** After a clean start, the last checkpoint is the shutdown's, but the cycle begins at the start. */
+const LAST_CHECKPOINT = `
+  SELECT date_part('epoch', greatest(checkpoint_time, pg_postmaster_start_time())) AS at
+  FROM pg_control_checkpoint()`;
 
 interface Extension {
   schema: string;
