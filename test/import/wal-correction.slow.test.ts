@@ -55,3 +55,31 @@ test('corrected WAL holds with other checkpoints, and without full-page images',
     }
   }
 }, 120_000);
+
+test('a correction does not run away by causing checkpoints', async () => {
+  const change = { calls: '50/s', wal_bytes: 17_000, wal_records: 3, full_page_images: 2.4 };
+  const file = work.write(
+    'late.yaml',
+    JSON.stringify({
+      duration: `${SECONDS}s`,
+      warmup: '0s',
+      servers: { pg1: {} },
+      postgresql: { max_wal_size: '128MB' },
+      start: { since_checkpoint: '140s' },
+      workload: {
+        schema: 'CREATE TABLE t (id int PRIMARY KEY, n int); CREATE INDEX ON t (n);',
+        statistics: { t: { rows: 400_000 } },
+        transactions: { change: '-- name: change\nUPDATE t SET n = $1 WHERE id = $2;' },
+        clients: { app: { rate: '50/s', run: 'change' } },
+      },
+      measured: {
+        period_seconds: SECONDS,
+        totals: { wal_bytes: 50 * change.wal_bytes },
+        statements: { change },
+      },
+    }),
+  );
+  await work.pgherd('fit', file);
+  const { server, model } = (await json('verify', file)).totals.walBytes;
+  expect(model / server).toBeLessThan(2);
+}, 120_000);

@@ -20,7 +20,7 @@ import { reconnectingGroups } from './sessions.ts';
 import { CannotCompare, Trials } from './trials.ts';
 import { unchangedColumns } from './unchanged-columns.ts';
 import { type Verification, verify } from './verify.ts';
-import { walCorrectionsOf, walCorrectionValues } from './wal-correction.ts';
+import { hasRunAway, walCorrectionsOf, walCorrectionValues } from './wal-correction.ts';
 import { fitWork } from './work.ts';
 
 export interface Fit {
@@ -73,8 +73,8 @@ export async function fitScenario(
   const idle = { samples, onPrimary: samples, seconds: 1, busyCores: 0, cores: 1 };
   let times = fitCpuTimes(trials, callsOf(idle, new Map()), null);
   const leastRuns = measured.cpuUtilization === null ? 1 : RUNS_FOR_CPU;
-  let changes: Changes | null = null;
-  for (let round = 1; changes === null; round++) {
+  let fitted: Fitted | null = null;
+  for (let round = 1; fitted === null; round++) {
     onStep(`fitting times and WAL, round ${round}`);
     const { shares, activeShares } = locality;
     const keys = { factors, foundShares, shares, activeShares };
@@ -85,11 +85,16 @@ export async function fitScenario(
     if (hasMoved || round < leastRuns) continue;
     // The corrections hold only for the keys of the run that they come from.
     const wal = walCorrectionsOf(measured, calls, loaded.seconds);
-    changes = changesFor({ times, wal, extraBuffers: extraBuffersOf(trials, calls), ...keys });
+    fitted = { times, wal, extraBuffers: extraBuffersOf(trials, calls), ...keys };
   }
   onStep('comparing with the server');
   // No run of the fit had the scenario's own seed, and `pgherd verify` repeats this comparison.
-  const verification = await verify(trials, changes, seed);
+  let changes = changesFor(fitted);
+  let verification = await verify(trials, changes, seed);
+  if (hasRunAway(verification.totals)) {
+    changes = changesFor({ ...fitted, wal: new Map() });
+    verification = await verify(trials, changes, seed);
+  }
   return { changes: { ...changes, 'measured.model': recordOf(verification) }, verification };
 }
 

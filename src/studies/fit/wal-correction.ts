@@ -23,6 +23,8 @@ const ENOUGH = { records: 5, images: 20 } as const;
 const LARGEST_FACTOR = 30;
 /** A statement with a smaller share of a figure, on both sides, gets no factor for it. */
 const LEAST_SHARE = 0.002;
+/** Random error does not make a corrected volume this many times the server's. */
+const RUNAWAY = 2;
 
 /** One figure of a statement per second, and the records or images that the run had of it. */
 interface Part extends Compared {
@@ -154,6 +156,15 @@ function factorsOf(parts: readonly Part[], enough: number): Map<string, number> 
   return new Map(
     notable.map((each) => [each.key, significant(bounded(each, scale * leaning(each)), 3)]),
   );
+}
+
+/**
+ * Whether the correction made the WAL far too large. Added WAL can reach `max_wal_size`, and the
+ * checkpoints that follow cause more images, which are multiplied in turn.
+ */
+export function hasRunAway({ walBytes, uncorrected }: ComparedTotals): boolean {
+  if (!walBytes || !uncorrected) return false;
+  return walBytes.model > RUNAWAY * Math.max(walBytes.server, uncorrected.walBytes);
 }
 
 /** Writes a correction as the value of `wal_correction`. */
