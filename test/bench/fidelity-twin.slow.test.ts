@@ -3,7 +3,7 @@
  * predicts, and only then measures. It compares work alone, which does not depend on CPU speed.
  */
 import { fileURLToPath } from 'node:url';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { readApplication } from '../../bench/fidelity/twin/application.ts';
 import { Clients } from '../../bench/fidelity/twin/clients.ts';
 import { observe } from '../../bench/fidelity/twin/load.ts';
@@ -72,4 +72,19 @@ test('it predicts the buffers that the missing index saves', async () => {
   );
   const saved = (before.buffers - (before.calls * after.buffers) / after.calls) / base.seconds;
   expect(error(predicted, saved)).toBeLessThan(TOLERANCE);
+});
+
+test('a step of the wall clock does not lose the transactions of a measurement', async () => {
+  const { tps } = await withCopy(recipes, cluster, {}, async (server) => {
+    const clients = new Clients(server, recipes);
+    const now = Date.now;
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + 60_000);
+    try {
+      return await observe(server, recipes, clients, 1, 1);
+    } finally {
+      clock.mockRestore();
+      await clients.stop();
+    }
+  });
+  expect(tps).toBeGreaterThan(0);
 });

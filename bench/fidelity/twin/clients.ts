@@ -52,6 +52,7 @@ export class Clients {
   private readonly child: ChildProcess;
   private readonly closed: Promise<unknown>;
   private readonly log: string;
+  private readonly epoch = Date.now() - performance.now();
   private errors = '';
 
   constructor(server: RealPostgres, application: Application, load: Load = {}) {
@@ -99,9 +100,15 @@ export class Clients {
     } while (size() === before);
   }
 
-  /** Returns the logged transactions that ended after `time`, in milliseconds since 1970. */
+  /**
+   * Returns the logged transactions that ended after `time`, which is from `performance.now()`.
+   * pgbench reads the wall clock only at its start, so its log ignores later steps of that clock.
+   */
   transactionsSince(time: number): Transaction[] {
-    return parseLog(readFileSync(this.log, 'utf8')).filter(({ endedAt }) => endedAt > time);
+    const logged = parseLog(readFileSync(this.log, 'utf8'));
+    const since = logged.filter(({ endedAt }) => endedAt > this.epoch + time);
+    if (since.length === 0) throw new Error('pgbench logged no transaction during a measurement');
+    return since;
   }
 
   async stop(): Promise<void> {

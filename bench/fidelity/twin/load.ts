@@ -28,11 +28,11 @@ export async function observe(
   await sleep(1000 * settlingSeconds);
   untracked(server, 'SELECT pg_stat_statements_reset()');
   const cpuBefore = cpuSeconds(server.pid);
-  const start = Date.now();
+  const start = performance.now();
   await sleep(1000 * seconds);
   await clients.logWritten();
   clients.pause();
-  const elapsed = (Date.now() - start) / 1000;
+  const elapsed = (performance.now() - start) / 1000;
   const cpu = cpuSeconds(server.pid) - cpuBefore;
   const all = clients.transactionsSince(start);
   const completed = all.filter(({ ms }) => ms !== null).length;

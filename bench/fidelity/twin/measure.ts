@@ -1,5 +1,6 @@
 /** Measures real servers: today's load, and the true answer to each question. */
 
+import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RealPgbouncer } from '../../../test/helpers/real-pgbouncer.ts';
@@ -110,6 +111,7 @@ export async function measureTruth(
     for (const which of ['today' as const, ...questions.filter((each) => each !== 'capacity')]) {
       prepared.push({ which, ...(await prepare(application, cluster, which, started)) });
     }
+    flushDisks();
     const running = prepared.map(({ which, server, load }) => ({
       which,
       server,
@@ -125,16 +127,27 @@ export async function measureTruth(
         if (isOfStandby(which)) checkSynchronous(server);
         return observation;
       },
-      withProbes: (search) =>
-        withCopy(application, cluster, {}, (server) => {
+      async withProbes(search) {
+        const capacity = await withCopy(application, cluster, {}, (server) => {
           prewarm(server);
+          flushDisks();
           return search((rate) => probe(server, application, rate, seconds));
-        }),
+        });
+        flushDisks();
+        // The first measurement after the probes is slow, and would bias the changes next to it.
+        await servers.observe('today');
+        return capacity;
+      },
     };
     return { seconds, readings: await measureRounds(servers, base, rounds, questions) };
   } finally {
     for (const each of started.reverse()) await each.stop();
   }
+}
+
+/** Writing or deleting a copy of the cluster would otherwise delay the commits of a measurement. */
+function flushDisks(): void {
+  execFileSync('sync');
 }
 
 interface Stoppable {

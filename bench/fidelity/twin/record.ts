@@ -10,7 +10,6 @@ import type { Step, TwinOptions } from './options.ts';
 import { importCluster, predict } from './predict.ts';
 import {
   type Base,
-  OF_LATENCY,
   type Prediction,
   QUESTIONS,
   type Result,
@@ -46,14 +45,9 @@ export async function recordTwin(
   try {
     for (const name of options.applications) {
       const result = await runSteps(readApplication(name), join(parent, name), options, log);
-      if (result === null) continue;
+      if (result === null || options.questions.length < QUESTIONS.length) continue;
       mkdirSync(dirname(resultFile(name)), { recursive: true });
-      const stored = readRecord<Result>(resultFile(name));
-      if (options.questions.length === QUESTIONS.length) {
-        writeRecord(resultFile(name), result);
-      } else if (stored && options.questions.join() === OF_LATENCY.join()) {
-        writeRecord(resultFile(name), { ...stored, latencies: result });
-      } else continue;
+      writeRecord(resultFile(name), result);
       measured.push(name);
     }
   } finally {

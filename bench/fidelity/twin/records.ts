@@ -23,9 +23,6 @@ export function isOfStandby(question: string): question is StandbyQuestion {
   return question in STANDBY_DELAYS;
 }
 
-/** These ask for the change of a latency, so their answers do not depend on that at the import. */
-export const OF_LATENCY: readonly Question[] = ['standby', 'nearStandby', 'farStandby', 'pool'];
-
 /** An answer to each question, in the unit of `questions.ts`; null if there is none. */
 export type Answers = Readonly<Record<Question, number | null>>;
 
@@ -117,8 +114,6 @@ export interface Result {
   readonly base: Omit<Base, 'statements'>;
   readonly prediction: Prediction;
   readonly truth: Truth;
-  /** A later measurement of the questions `OF_LATENCY` alone, which replaces their answers. */
-  readonly latencies?: Pick<Result, 'base' | 'prediction' | 'truth'>;
 }
 
 /** Returns null if the file does not exist. */

@@ -4,13 +4,7 @@ import type { Application } from './application.ts';
 import { RESOLUTION } from './capacity.ts';
 import { CONNECTIONS } from './clients.ts';
 import { DEFINITIONS } from './questions.ts';
-import {
-  beforeCorrection,
-  OF_LATENCY,
-  type Prediction,
-  QUESTIONS,
-  type Result,
-} from './records.ts';
+import { beforeCorrection, type Prediction, QUESTIONS, type Result } from './records.ts';
 import { isWithin, realAnswer, type Spread, spreadOf } from './spread.ts';
 
 export const TWIN_HEADING = '## Imported applications\n';
@@ -70,8 +64,7 @@ export function twinSection(results: readonly (readonly [Application, Result])[]
         `${Math.round(base.databaseBytes / 2 ** 20)} MB, ${Math.round(base.tps)} transactions ` +
         `per second at ${percent(base.cpuUtilization)} CPU utilization for ` +
         `${Math.round(base.seconds)} s.\n${roundsOf(result)}\nThe import took ` +
-        `${Math.round(prediction.importSeconds)} s, at commit ${prediction.commit}.\n` +
-        latenciesOf(result),
+        `${Math.round(prediction.importSeconds)} s, at commit ${prediction.commit}.\n`,
       comparison(application, prediction, result),
     ].join('\n');
   });
@@ -90,15 +83,6 @@ function roundsOf({ truth: { seconds, readings } }: Result): string {
   return `Each change was measured ${often}, for ${seconds} s. ${drift}`;
 }
 
-function latenciesOf({ latencies }: Result): string {
-  if (latencies === undefined) return '';
-  const { truth, prediction } = latencies;
-  return (
-    `The latencies come from a second import, at commit ${prediction.commit}, and from ` +
-    `${truth.readings.pool?.length} rounds of ${truth.seconds} s.\n`
-  );
-}
-
 const COLUMNS = [
   ...['Question', 'Real', 'Spread', 'Before correction'],
   ...['pgherd', 'Within the spread', 'Spreadsheet', 'Closer'],
@@ -108,15 +92,13 @@ const COLUMNS = [
 export function comparison(
   application: Application,
   prediction: Prediction,
-  result: Pick<Result, 'base' | 'truth' | 'latencies'> | null,
+  result: Pick<Result, 'base' | 'truth'> | null,
 ): string {
   const rows = QUESTIONS.map((question) => {
     const { title, format } = DEFINITIONS[question];
-    const later = OF_LATENCY.includes(question) ? result?.latencies : undefined;
-    const measured = later ?? result;
-    const { pgherd, spreadsheet } = later?.prediction ?? prediction;
-    const real = measured && realAnswer(question, measured);
-    const readings = measured?.truth.readings[question] ?? [];
+    const { pgherd, spreadsheet } = prediction;
+    const real = result && realAnswer(question, result);
+    const readings = result?.truth.readings[question] ?? [];
     const raw = spreadOf(
       readings.filter(({ today }) => today.length > 0).map(({ value }) => value),
     );
