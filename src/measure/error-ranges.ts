@@ -37,7 +37,7 @@ export interface ErrorRange {
  * The factors by which a real server may be slower and faster than a scenario that matches it
  * exactly, at a load other than the measured one. `faster` covers the capacities of the imported
  * applications (docs/accuracy.md), also when they are fitted without `idle_refill`. `slower` covers
- * them on a host whose idle cores lose nothing.
+ * them too, but not the blind test's import with a log, which predicted twice the real capacity.
  */
 export const EXTRAPOLATION = { slower: 1.5, faster: 1.9 } as const;
 

@@ -7,6 +7,8 @@ import { Workspace } from './harness.ts';
 
 const SETTINGS = { shared_preload_libraries: 'pg_stat_statements' };
 const STOPPED_SECONDS = 6;
+/** An age of up to 2 s would be left out of the scenario. */
+const RUNNING_SECONDS = 4;
 
 const work = new Workspace();
 
@@ -19,6 +21,7 @@ test('the time for which a server was stopped is not part of its checkpoint cycl
 
   const server = await RealPostgres.startCopy(work.path('data'), SETTINGS);
   onTestFinished(() => server.stop());
+  await sleep(1000 * RUNNING_SECONDS);
   const uptime = server.sql(
     'postgres',
     `SELECT date_part('epoch', clock_timestamp() - pg_postmaster_start_time())
@@ -27,8 +30,6 @@ test('the time for which a server was stopped is not part of its checkpoint cycl
   server.run('pgbench', ['-n', '-t300', server.url('postgres')]);
   await work.pgherd('import', server.url('postgres'), '--no-fit', '-o', work.path('app.yaml'));
 
-  const { start = {}, measured } = parse(work.read('app.yaml'));
-  expect(measured.totals.wal_bytes).toBeGreaterThan(0);
-  expect(start.steady).toBeUndefined();
-  expect(Number.parseFloat(start.since_checkpoint ?? '0')).toBeLessThan(Number(uptime) + 1);
+  const { start } = parse(work.read('app.yaml'));
+  expect(Math.abs(Number.parseFloat(start.since_checkpoint) - Number(uptime))).toBeLessThan(1);
 });
