@@ -18,6 +18,7 @@ each import is fitted and verified. pgherd is given the cores, the memory and th
 
 The figures are the model's errors. Times are fitted, so buffers, rows and WAL are the evidence
 that the model does the server's work. All programs but a blind one were used to develop the import.
+The WAL column is before the fit's correction; the reasons for a verdict give the corrected volume.
 `;
 
 const BLIND_METHOD = `The program saturates its own core before the server's. So the real
