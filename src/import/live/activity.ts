@@ -40,7 +40,7 @@ const EXTENSION = `
     has_schema_privilege(extnamespace, 'USAGE') AS is_usable
   FROM pg_extension WHERE extname = 'pg_stat_statements'`;
 
-/** After a clean start, the last checkpoint is the shutdown's, but the cycle begins at the start. */
+/** After a clean start, the last checkpoint is the shutdown's. The cycle begins at the start. */
 const LAST_CHECKPOINT = `
   SELECT date_part('epoch', greatest(checkpoint_time, pg_postmaster_start_time())) AS at
   FROM pg_control_checkpoint()`;
