@@ -7,7 +7,7 @@ import { beforeAll, expect, test, vi } from 'vitest';
 import { readApplication } from '../../bench/fidelity/twin/application.ts';
 import { Clients } from '../../bench/fidelity/twin/clients.ts';
 import { observe } from '../../bench/fidelity/twin/load.ts';
-import { measureBase, measureTruth } from '../../bench/fidelity/twin/measure.ts';
+import { measureBase, measureTruth, observeForImport } from '../../bench/fidelity/twin/measure.ts';
 import { importCluster, predict } from '../../bench/fidelity/twin/predict.ts';
 import { beforeCorrection } from '../../bench/fidelity/twin/records.ts';
 import { untracked, withCopy } from '../../bench/fidelity/twin/server.ts';
@@ -49,7 +49,7 @@ test.each(['buffers', 'walBytes'])('the model has the total %s of the server', (
 });
 
 test('it predicts the pages read per transaction with a small shared_buffers', async () => {
-  const options = { seconds: 1, rounds: 3, questions: ['smallBuffers'] as const };
+  const options = { seconds: 2, rounds: 3, questions: ['smallBuffers'] as const };
   const truth = await measureTruth(recipes, cluster, base, options);
   const ratio = prediction.pgherd.smallBuffers / realAnswer('smallBuffers', { base, truth }).median;
   expect(ratio).toBeGreaterThan(1 / READS_FACTOR);
@@ -87,4 +87,22 @@ test('a step of the wall clock does not lose the transactions of a measurement',
     }
   });
   expect(tps).toBeGreaterThan(0);
+});
+
+test('no client writes during the checkpoint, whose images the counters would miss', async () => {
+  await withCopy(recipes, cluster, {}, async (server) => {
+    const written = () => Number(untracked(server, 'SELECT count(*) FROM reviews'));
+    const run = server.run.bind(server);
+    let added: number | undefined;
+    vi.spyOn(server, 'run').mockImplementation((program, words, sql, core) => {
+      if (sql !== 'CHECKPOINT') return run(program, words, sql, core);
+      untracked(server, 'SELECT pg_sleep(0.5)'); // for the commits that were already sent
+      const before = written();
+      const output = run(program, words, 'CHECKPOINT; SELECT pg_sleep(1)', core);
+      added = written() - before;
+      return output;
+    });
+    await observeForImport(server, recipes, 1);
+    expect(added).toBe(0);
+  });
 });

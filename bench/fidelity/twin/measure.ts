@@ -76,7 +76,7 @@ async function relayedRoundTrip(server: RealPostgres, delayMs: number): Promise<
 }
 
 /** Measures today's load after a checkpoint, so that all counters cover the measured time. */
-async function observeForImport(
+export async function observeForImport(
   server: RealPostgres,
   application: Application,
   seconds: number,
@@ -85,6 +85,8 @@ async function observeForImport(
   const clients = new Clients(server, application);
   try {
     await sleep(1000 * WARM_UP.base * seconds);
+    // The counters would miss the full-page images that clients log during the checkpoint.
+    clients.pause();
     untracked(server, 'CHECKPOINT');
     const [observation] = await Promise.all([
       observe(server, application, clients, seconds),
