@@ -101,6 +101,8 @@ test('the index leads to a scenario, whose page has its file and runs it', async
   const page = await open('scenarios/index.html', STILL);
   await page.getByRole('searchbox').fill('STANDBY failover');
   await page.locator('.gallery li:visible a').click();
+  // The element exists before all of its text has been parsed.
+  await page.waitForURL(/failover-loss\.html/);
   expect(await page.locator('.source pre').textContent()).toBe(text);
   await press(page, 'Go to the end');
   expect(await page.locator('.digest').textContent()).toBe(simulated()[0].digest);
