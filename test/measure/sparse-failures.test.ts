@@ -6,13 +6,14 @@ import { Gaps } from '../../src/measure/requests/gaps.ts';
 test.each([
   ['are joined if all other requests failed between them', () => 0, 60],
   ['stay apart if other requests also succeeded', (at) => at - SECOND, 0],
+  ['stay apart after one late success', (at) => (at >= 68 * SECOND ? 67 * SECOND : 0), 0],
 ])('failures at 10 s and 70 s %s', (_, servedBefore, seconds) => {
   const stream = { faultBeganAt: 69 * SECOND, faultEndedAt: 11 * SECOND };
   const gaps = new Gaps(stream, 5 * SECOND, () => 0);
   for (let at = 10 * SECOND; at <= 70 * SECOND; at += 2 * SECOND) {
     if (at % (60 * SECOND) === 10 * SECOND) {
       gaps.ask(at, false);
-      gaps.fail(at, 'broken');
+      gaps.fail(at, 'broken', servedBefore(at));
     }
     gaps.failBeside(at, servedBefore(at));
   }

@@ -84,7 +84,7 @@ export class Downtimes implements RequestListener {
     for (const part of this.partsByRequest[group]![transaction - CONNECTING]!) {
       const { gaps } = part;
       if (gaps.hasWaitedBefore(waitedFrom)) this.excuseWork(part, waitedFrom, wasBusy);
-      if (outcome !== 'served') gaps.fail(at, outcome);
+      if (outcome !== 'served') gaps.fail(at, outcome, this.servedAt[group]!);
       else if (transaction === CONNECTING) gaps.withdraw(at);
       else gaps.succeed(at, held);
     }

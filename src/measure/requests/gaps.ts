@@ -142,7 +142,9 @@ export class Gaps {
     if (this.waitingSince <= this.failingUntil) this.failingUntil = at;
   }
 
-  fail(at: Nanoseconds, kind: FailureKind): void {
+  /** Notes a failure of its own. The last success of the whole group was at `servedAt`. */
+  fail(at: Nanoseconds, kind: FailureKind, servedAt: Nanoseconds): void {
+    if (servedAt > this.failingUntil) this.othersFailedUntil = 0;
     if (this.failures > 0 && this.isNewFailure(kind)) this.endFailures();
     this.endWait(at);
     if (this.failures++ === 0) this.failingSince = this.waitingSince;
