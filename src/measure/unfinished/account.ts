@@ -71,7 +71,10 @@ export class ClientAccount {
   }
 }
 
-/** A success on any node ends the measured downtime, although the rows of one were out of reach. */
+/**
+ * A success on any node ends the measured downtime, although the rows of one were out of reach. So
+ * such an outage raises both the metric and the figure that `slo` judges.
+ */
 function countShardOutages({ run, sheet, partialOutages, requests }: Findings): void {
   const start = toSeconds(run.warmup);
   const end = toSeconds(run.clock.now);
@@ -83,10 +86,8 @@ function countShardOutages({ run, sheet, partialOutages, requests }: Findings): 
     const value = (until ?? end) - Math.max(from, start);
     for (const name of [...names, ...ongoing, `${downtime}.worst_group`]) {
       sheet.raise(name, value);
-      // A metric that is already longer is not raised, but `slo` judges the figure instead of it.
       const figure = requests[name];
-      if (figure?.kind !== 'downtime' || figure.value >= value || sheet.withUnfinished.has(name))
-        continue;
+      if (figure?.kind !== 'downtime' || figure.value >= value) continue;
       const { kind, possible } = figure;
       const isOngoing = figure.isOngoing || until === null;
       const own = { value, from: Math.max(from, start), group: clients, transaction: null };
