@@ -90,9 +90,11 @@ export async function loadSubject(
   // `tcp_user_timeout: 0s` declares that the application has no keepalive either.
   const setsNothing =
     declares('tcp_user_timeout') &&
-    [path, `${path}.connect`].some((owner) =>
-      /^0\D*$/.test(String(valueOfKey(run.values, `${owner}.tcp_user_timeout`))),
+    [path, `${path}.connect`].some(
+      (owner) =>
+        Number.parseFloat(String(valueOfKey(run.values, `${owner}.tcp_user_timeout`))) === 0,
     );
+  const isKeepaliveOff = group.connect.kind === 'hosts' && !group.connect.keepalives;
   return {
     run,
     group,
@@ -100,8 +102,9 @@ export async function loadSubject(
     hasOwnTimeouts: !isAssumed,
     declaresTcp: declares('tcp_user_timeout', 'keepalives_idle', 'keepalives'),
     declaresKeepalive:
-      declares('keepalives') ||
-      (declares('keepalives_idle') ? declares('keepalives_interval') : setsNothing),
+      declares('keepalives_idle') && !isKeepaliveOff
+        ? declares('keepalives_interval')
+        : declares('keepalives') || setsNothing,
     listsFaults: (run.values['faults'] ?? null) !== null,
     resolveFault(fault) {
       const values = { ...copyOf(run), faults: [{ at: '0s', ...fault }] };
