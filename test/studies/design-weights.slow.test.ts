@@ -136,6 +136,10 @@ test.each([
   for (const [name, region] of Object.entries(regions)) {
     const { designs, warnings } = await compared({ ...application, region }, { designs: [name] });
     const [{ cautions, figures }] = designs;
-    expect([warnings, cautions, figures.daysUntilFull], name).toEqual([[], [], null]);
+    // A tiny load may get a burstable type, which then comes with its vendor's caution.
+    const others = warnings.filter(
+      (each) => !(figures.isBurstable && /is Burstable|core is shared/.test(each)),
+    );
+    expect([others, cautions, figures.daysUntilFull], name).toEqual([[], [], null]);
   }
 });
