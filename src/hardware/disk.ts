@@ -362,6 +362,11 @@ export class Disk {
     return this.promises.count(this.sim.now);
   }
 
+  /** The time until the requests that are outstanding now are complete. */
+  get backlog(): Nanoseconds {
+    return Math.max(0, this.outstandingUntil - this.sim.now);
+  }
+
   private get served(): Nanoseconds {
     return this.promised - this.promises.future(this.sim.now);
   }

@@ -11,18 +11,14 @@ afterAll(removePlans);
 
 /** Systems in which the kernel's bursts, a standby's writes, hint bits and HOT updates matter. */
 const SYSTEMS = [4, 8, 16, 27];
-/**
- * These are judged by the median of five short runs, because their p99 differs twofold between
- * seeds. System 4 would just miss by that median: its short runs are too fast, except with seed 1.
- */
-const NOISY = [8];
 
 test.each(sampleOf(SYSTEMS, 4))('system %i starts as its long run continues', async (seed) => {
   const system = drawSystem(seed);
   const long = await longRun(system, 1);
   const { figures } = await shortRun(system, { start: { steady: true } });
+  // The p99 of a short run can differ twofold between seeds.
   const p99s = [figures.p99];
-  for (const other of NOISY.includes(seed) ? [2, 3, 4, 5] : [])
+  for (const other of [2, 3, 4, 5])
     p99s.push((await shortRun(system, { start: { steady: true } }, other)).figures.p99);
   const median = p99s.sort((a, b) => a - b)[p99s.length >> 1];
   expect(factorBetween(median, long.p99)).toBeLessThan(1.5);

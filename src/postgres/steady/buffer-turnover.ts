@@ -1,6 +1,6 @@
 /** Measures in a pilot run how pages pass through a server's shared buffers. */
 import type { DiskUsage } from '../../hardware/disk.ts';
-import { toSeconds } from '../../kernel/index.ts';
+import { MILLISECOND, type Nanoseconds, toSeconds } from '../../kernel/index.ts';
 import { SCAN_WHOLE_POOL_MILLISECONDS } from '../buffers/bgwriter.ts';
 import { blockOf, fileOf } from '../buffers/page.ts';
 import type { Server } from '../server.ts';
@@ -27,6 +27,23 @@ export interface Turnover {
   readonly readByteRate: number;
 }
 
+/** With a longer backlog on the disk, a sample finds many transactions still waiting for a read. */
+const STALL: Nanoseconds = 100 * MILLISECOND;
+
+interface Tally {
+  pages: number;
+  uses: number;
+  dirty: number;
+}
+
+/** A page that was clean when it was counted, and whose transaction may yet change it. */
+interface OpenEntry {
+  readonly buffer: number;
+  readonly page: number;
+  readonly uses: number;
+  readonly tally: Tally;
+}
+
 export class TurnoverProbe {
   private readonly server: Server;
   /** The page that each buffer held when its clock hand last passed it. */
@@ -35,10 +52,12 @@ export class TurnoverProbe {
   private readonly passed: number[];
   /** Each relation's size at the start. Appended pages were never read, so they are no entries. */
   private readonly blocks: ReadonlyMap<number, number>;
-  private readonly tallies = new Map<number, { pages: number; uses: number; dirty: number }>();
+  private readonly tallies = new Map<number, Tally>();
   private readonly backendWrites: number;
   private readonly usage: DiskUsage;
   private evictions = 0;
+  /** The clean entries since the disk's current stall began. */
+  private open: OpenEntry[] = [];
 
   constructor(server: Server) {
     const { pool, tables, written } = server.storage;
@@ -53,12 +72,14 @@ export class TurnoverProbe {
   /** Examines the buffers that a clock hand has just passed. Call it several times in a turn. */
   sample(): void {
     const { pool } = this.server.storage;
+    this.open = this.open.filter((entry) => this.isStillClean(entry));
     for (const [i, { from, size, sweep }] of pool.sweep.ranges.entries()) {
       const passed = sweep.passes * size + sweep.hand;
       for (let at = Math.max(this.passed[i]!, passed - size); at < passed; at++)
         this.examine(from + (at % size));
       this.passed[i] = passed;
     }
+    if (this.server.host.disk.backlog < STALL) this.open = [];
   }
 
   /** Returns the turnover, if everything seen so far took `seconds`. */
@@ -90,8 +111,20 @@ export class TurnoverProbe {
     const tally = this.tallies.get(relation) ?? { pages: 0, uses: 0, dirty: 0 };
     this.tallies.set(relation, tally);
     tally.pages++;
-    tally.uses += Math.max(1, storage.pool.usageCount(buffer));
+    const uses = Math.max(1, storage.pool.usageCount(buffer));
+    tally.uses += uses;
     if (storage.pool.isDirty(buffer)) tally.dirty++;
+    else this.open.push({ buffer, page, uses, tally });
+  }
+
+  /** Corrects the tally if the entry has been changed since it was counted. */
+  private isStillClean({ buffer, page, uses, tally }: OpenEntry): boolean {
+    const { pool } = this.server.storage;
+    if (pool.pageIn(buffer) !== page) return false;
+    if (!pool.isDirty(buffer)) return true;
+    tally.dirty++;
+    tally.uses += Math.max(0, pool.usageCount(buffer) - uses);
+    return false;
   }
 }
 
