@@ -42,7 +42,8 @@ export function conclude(
     verdict: verdictOf([], [], checks),
     seconds: toSeconds(now),
     cluster: {
-      downtime: read(metrics).amount('outage.unwritable'),
+      // Every run measures this, even without a write.
+      downtime: read(metrics).value('outage.unwritable')!,
       isDown: primary === null,
       primary,
       firstPrimary: firstPrimary(scenario.servers),
