@@ -58,7 +58,7 @@ test.each([
 });
 
 test.each([
-  ['size', []],
+  ['size', ['--out', join(folder, 'sized.yaml')]],
   ['compare', ['--designs', 'single']],
 ])('a repeated %s prints its answer once', async (command, options) => {
   const words = [command, file, ...options];

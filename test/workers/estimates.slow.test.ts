@@ -23,7 +23,8 @@ async function estimated(set, ordered) {
   const source = { file: 'long.yaml', text: SLEEPERS };
   const { runs } = (await model.load(source, set)).scenario;
   const performed = [];
-  const execute = async ({ tasks }, { onDone, signal }) => {
+  const execute = async ({ tasks }, { onStart, onDone, signal }) => {
+    onStart();
     const outcomes = [];
     for (const [index, task] of ordered([...tasks.entries()])) {
       if (signal.aborted) break;
