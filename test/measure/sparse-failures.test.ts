@@ -12,11 +12,28 @@ test.each([
   const gaps = new Gaps(stream, 5 * SECOND, () => 0);
   for (let at = 10 * SECOND; at <= 70 * SECOND; at += 2 * SECOND) {
     if (at % (60 * SECOND) === 10 * SECOND) {
-      gaps.ask(at, false);
-      gaps.fail(at, 'broken', servedBefore(at));
+      gaps.ask(at, false, servedBefore(at));
+      gaps.fail(at, 'broken');
     }
     gaps.failBeside(at, servedBefore(at));
   }
   const { from, until } = gaps.downtime(70 * SECOND, null);
   expect((until - from) / SECOND).toBe(seconds);
+});
+
+test('a success of the group while the rare request hangs does not split its downtime', () => {
+  const stream = { faultBeganAt: 9 * SECOND, faultEndedAt: 90 * SECOND };
+  const gaps = new Gaps(stream, 5 * SECOND, () => 0);
+  gaps.ask(10 * SECOND, false, 0);
+  gaps.fail(10 * SECOND, 'broken');
+  for (let at = 12 * SECOND; at <= 88 * SECOND; at += 2 * SECOND) {
+    if (at === 70 * SECOND) gaps.ask(at, false, 0);
+    gaps.failBeside(at, 0);
+  }
+  gaps.failBeside(92 * SECOND, 90 * SECOND);
+  gaps.fail(100 * SECOND, 'broken');
+  expect(gaps.downtime(100 * SECOND, null)).toMatchObject({
+    from: 10 * SECOND,
+    until: 100 * SECOND,
+  });
 });

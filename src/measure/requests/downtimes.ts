@@ -75,7 +75,7 @@ export class Downtimes implements RequestListener {
 
   arrive(at: Nanoseconds, group: number, transaction: number, isContinued: boolean): void {
     for (const { gaps } of this.partsByRequest[group]![transaction - CONNECTING]!)
-      gaps.ask(at, isContinued);
+      gaps.ask(at, isContinued, this.servedAt[group]!);
   }
 
   end(at: Nanoseconds, request: Request, outcome: Outcome): void {
@@ -84,7 +84,7 @@ export class Downtimes implements RequestListener {
     for (const part of this.partsByRequest[group]![transaction - CONNECTING]!) {
       const { gaps } = part;
       if (gaps.hasWaitedBefore(waitedFrom)) this.excuseWork(part, waitedFrom, wasBusy);
-      if (outcome !== 'served') gaps.fail(at, outcome, this.servedAt[group]!);
+      if (outcome !== 'served') gaps.fail(at, outcome);
       else if (transaction === CONNECTING) gaps.withdraw(at);
       else gaps.succeed(at, held);
     }

@@ -99,9 +99,10 @@ export class Gaps {
     this.longestSilence = longestSilence;
   }
 
-  ask(at: Nanoseconds, isContinued: boolean): void {
+  ask(at: Nanoseconds, isContinued: boolean, groupServedAt: Nanoseconds): void {
     this.asked++;
     if (this.pending++ > 0) return;
+    if (groupServedAt > this.failingUntil) this.othersFailedUntil = 0;
     this.waitingSince = at;
     if (isContinued && at - this.failingUntil <= this.longestSilence) this.failingUntil = at;
   }
@@ -142,9 +143,7 @@ export class Gaps {
     if (this.waitingSince <= this.failingUntil) this.failingUntil = at;
   }
 
-  /** Notes a failure of its own. The last success of the whole group was at `servedAt`. */
-  fail(at: Nanoseconds, kind: FailureKind, servedAt: Nanoseconds): void {
-    if (servedAt > this.failingUntil) this.othersFailedUntil = 0;
+  fail(at: Nanoseconds, kind: FailureKind): void {
     if (this.failures > 0 && this.isNewFailure(kind)) this.endFailures();
     this.endWait(at);
     if (this.failures++ === 0) this.failingSince = this.waitingSince;
