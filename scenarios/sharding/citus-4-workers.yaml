@@ -2,7 +2,7 @@ name: citus-4-workers
 title: Citus sends a query for one tenant to one worker, and any other query to all workers
 lesson: |
   A report for one tenant runs on the worker that holds the tenant's shard. One single-core worker
-  serves 150 to 175 a second, and throughput grows with the workers.
+  serves about 300 a second, and throughput grows with the workers.
 
   A lookup by order ID does not name the tenant, so it runs on all 32 shards to find one row. With
   the table distributed by ID, it runs on one, but then every tenant report touches all 32 shards.
@@ -59,7 +59,7 @@ variants:
   one-worker:
     title: One worker
     set: {servers.worker.replicas: 1}
-    expect: [throughput.tps > 150, throughput.tps < 175]
+    expect: [throughput.tps > 280, throughput.tps < 325]
   fan-out:
     title: A lookup by order ID, which does not name the tenant
     set: {workload.clients.app: {zone: a, count: 2, run: by_id, connect: coord}}
