@@ -14,7 +14,7 @@ lesson: |
   first of two released backends must be kept off its CPU for a long time, for example by a starting
   backend.
 seed: 34
-duration: 3s
+duration: 5s
 
 network:
   zones: {a: us-east-1, b: us-east-1}
