@@ -191,30 +191,30 @@ workload:
         day: {distinct: 194}
         party_size: {distinct: 6, frequencies: [0.55, 0.144, 0.0988, 0.0779, 0.0683, 0.0612]}
   statements:
-    insert_guest_book: {extra_buffers: 4.05, wal_correction: {record_bytes: 0.976, images: 0.974, image_bytes: 0.975}, startup_time: 37.32us, row_factor: 2.28, row_factor_limit: 48us}
-    insert_outbox: {wal_correction: {record_bytes: 1.03}, startup_time: 20.02us, row_factor: 1.22, row_factor_limit: 48us}
-    insert_reservations: {wal_correction: {record_bytes: 1.02, images: 1.24, image_bytes: 1.26}, startup_time: 75.8us, row_factor: 4.63, row_factor_limit: 131.1us}
-    insert_reviews: {extra_buffers: 0.445, wal_correction: {record_bytes: 0.812, images: 0.729, image_bytes: 0.716}, startup_time: 45.92us, row_factor: 2.8, row_factor_limit: 72us}
-    insert_waitlist: {extra_buffers: 0.776, wal_correction: {record_bytes: 0.507}, startup_time: 49.12us, row_factor: 3, row_factor_limit: 48us}
-    select_reservations: {wal_correction: {record_bytes: 6.91, images: 1.54, image_bytes: 1.58}, startup_time: 58.81us, row_factor: 3.59, row_factor_limit: 136.1us}
-    select_reservations_2: {selectivity_factor: 0.868, wal_correction: {record_bytes: 1.82, images: 1.29, image_bytes: 1.31}, startup_time: 54.46us, row_factor: 3.33, row_factor_limit: 9.864us}
-    select_restaurants: {selectivity_factor: 1.58, extra_buffers: 410, startup_time: 1.215ms, row_factor: 74.2, row_factor_limit: 439.2us}
-    select_waitlist: {selectivity_factor: 0.151, startup_time: 36.71us, row_factor: 2.24, row_factor_limit: 6.661ms}
-    select_slots: {extra_buffers: 0.44, wal_correction: {record_bytes: 1.11}, startup_time: 18.12us, row_factor: 1.11, row_factor_limit: 8.284us}
-    select_diners: {wal_correction: {images: 1.19, image_bytes: 1.21}, startup_time: 30us}
-    select_menu_items: {startup_time: 15.86us, row_factor: 0.968, row_factor_limit: 66.48us}
-    select_restaurants_2: {wal_correction: {record_bytes: 1.12, images: 1.74, image_bytes: 1.72}, startup_time: 99.11us, row_factor: 6.05, row_factor_limit: 305.5us}
-    select_restaurants_3: {startup_time: 32.33us, row_factor: 1.97, row_factor_limit: 20.95us}
-    select_reservations_3: {wal_correction: {record_bytes: 1.43, images: 0.531, image_bytes: 0.521}, startup_time: 30.43us, row_factor: 1.86, row_factor_limit: 24us}
-    select_reviews: {wal_correction: {record_bytes: 1.96, images: 2.24, image_bytes: 2.32}, startup_time: 50.81us, row_factor: 3.1, row_factor_limit: 11.02us}
-    update_diners: {wal_correction: {record_bytes: 0.92, images: 0.86, image_bytes: 0.851}, startup_time: 42.04us, row_factor: 2.57, row_factor_limit: 96us}
-    update_reservations: {wal_correction: {record_bytes: 0.606, images: 0.311, image_bytes: 0.304}, startup_time: 30.1us, row_factor: 1.84, row_factor_limit: 96us}
-    update_reservations_2: {wal_correction: {record_bytes: 0.9, images: 0.71, image_bytes: 0.707}, startup_time: 48.36us, row_factor: 2.95, row_factor_limit: 96us}
-    update_restaurants: {wal_correction: {record_bytes: 0.152, images: 0.895, image_bytes: 0.682}, startup_time: 29.83us, row_factor: 1.82, row_factor_limit: 96us}
-    update_slots: {wal_correction: {record_bytes: 0.934, images: 0.948, image_bytes: 0.945}, startup_time: 26.47us, row_factor: 1.62, row_factor_limit: 24us}
-    select_held: {wal_correction: {record_bytes: 0.984, images: 0.732, image_bytes: 0.73}, startup_time: 33.19us, row_factor: 2.03, row_factor_limit: 30.67us}
-    insert_sent_messages: {wal_correction: {record_bytes: 0.505, images: 1.59, image_bytes: 1.68}, startup_time: 45.25us, row_factor: 2.76, row_factor_limit: 137.4us}
-  costs: {row_factor: 2.25, overhead_factor: 3.36, warm_caches: true, idle_refill: 0.15ms}
+    insert_guest_book: {extra_buffers: 4.04, wal_correction: {record_bytes: 0.976, images: 0.959, image_bytes: 0.959}, startup_time: 37.31us, row_factor: 2.33, row_factor_limit: 48us}
+    insert_outbox: {wal_correction: {record_bytes: 1.02}, startup_time: 20.12us, row_factor: 1.26, row_factor_limit: 48us}
+    insert_reservations: {wal_correction: {record_bytes: 1.02, images: 0.907, image_bytes: 0.908}, startup_time: 72.44us, row_factor: 4.52, row_factor_limit: 131.1us}
+    insert_reviews: {extra_buffers: 0.402, wal_correction: {record_bytes: 0.812, images: 1.02, image_bytes: 1.03}, startup_time: 45.96us, row_factor: 2.87, row_factor_limit: 72us}
+    insert_waitlist: {extra_buffers: 0.776, wal_correction: {record_bytes: 0.507}, startup_time: 49.33us, row_factor: 3.08, row_factor_limit: 48us}
+    select_reservations: {wal_correction: {record_bytes: 5.78, images: 0.907, image_bytes: 0.908}, startup_time: 58.07us, row_factor: 3.62, row_factor_limit: 136.1us}
+    select_reservations_2: {selectivity_factor: 0.87, wal_correction: {record_bytes: 1.89, images: 0.907, image_bytes: 0.908}, startup_time: 54.44us, row_factor: 3.4, row_factor_limit: 9.864us}
+    select_restaurants: {selectivity_factor: 1.48, extra_buffers: 374, startup_time: 1.303ms, row_factor: 81.3, row_factor_limit: 442us}
+    select_waitlist: {selectivity_factor: 0.151, startup_time: 36.9us, row_factor: 2.3, row_factor_limit: 6.661ms}
+    select_slots: {extra_buffers: 0.458, wal_correction: {record_bytes: 1.27, images: 0.774, image_bytes: 0.771}, startup_time: 18.21us, row_factor: 1.14, row_factor_limit: 5.284us}
+    select_diners: {wal_correction: {images: 0.859, image_bytes: 0.849}, startup_time: 30.15us}
+    select_menu_items: {startup_time: 15.72us, row_factor: 0.981, row_factor_limit: 66.48us}
+    select_restaurants_2: {selectivity_factor: 0.914, wal_correction: {record_bytes: 1.14, images: 1.19, image_bytes: 0.978}, startup_time: 104.5us, row_factor: 6.52, row_factor_limit: 305.3us}
+    select_restaurants_3: {startup_time: 32.21us, row_factor: 2.01, row_factor_limit: 20.95us}
+    select_reservations_3: {wal_correction: {record_bytes: 1.43, images: 0.907, image_bytes: 0.908}, startup_time: 30.22us, row_factor: 1.89, row_factor_limit: 24us}
+    select_reviews: {wal_correction: {record_bytes: 1.96, images: 1.02, image_bytes: 1.03}, startup_time: 50.79us, row_factor: 3.17, row_factor_limit: 11.02us}
+    update_diners: {wal_correction: {record_bytes: 0.919, images: 0.859, image_bytes: 0.849}, startup_time: 40.15us, row_factor: 2.51, row_factor_limit: 96us}
+    update_reservations: {wal_correction: {record_bytes: 0.649, images: 0.907, image_bytes: 0.908}, startup_time: 28.43us, row_factor: 1.77, row_factor_limit: 96us}
+    update_reservations_2: {wal_correction: {record_bytes: 0.941, images: 0.907, image_bytes: 0.908}, startup_time: 51.92us, row_factor: 3.24, row_factor_limit: 96us}
+    update_restaurants: {wal_correction: {record_bytes: 0.147, images: 1.19, image_bytes: 0.978}, startup_time: 29.84us, row_factor: 1.86, row_factor_limit: 96us}
+    update_slots: {wal_correction: {record_bytes: 0.982, images: 0.774, image_bytes: 0.771}, startup_time: 25.75us, row_factor: 1.61, row_factor_limit: 24us}
+    select_held: {wal_correction: {record_bytes: 0.955, images: 0.774, image_bytes: 0.771}, startup_time: 33.43us, row_factor: 2.09, row_factor_limit: 30.67us}
+    insert_sent_messages: {wal_correction: {record_bytes: 0.507, images: 1.58, image_bytes: 1.66}, startup_time: 44.09us, row_factor: 2.75, row_factor_limit: 137.4us}
+  costs: {row_factor: 2.31, overhead_factor: 3.15, warm_caches: true, idle_refill: 0.15ms}
 
 # the real server's figures, to which workload.statements and workload.costs are fitted
 measured:
@@ -254,7 +254,7 @@ measured:
     update_slots: {calls: 4.196/s, rows: 1, execution_time: 53.69us, min_time: 29.39us, buffers_hit: 6.674, buffers_read: 0, wal_bytes: 5839, wal_records: 1.012, full_page_images: 0.7791}
     select_held: {calls: 20.78/s, rows: 1, execution_time: 94.23us, min_time: 22.72us, buffers_hit: 6.406, buffers_read: 0, wal_bytes: 4556, wal_records: 1.035, full_page_images: 0.6056}
     insert_sent_messages: {calls: 21.17/s, rows: 1.346, execution_time: 224.6us, min_time: 22.2us, buffers_hit: 34.03, buffers_read: 0, wal_bytes: 653.4, wal_records: 5.629, full_page_images: 0.04839}
-  model: {execution_time: 156.1ms, buffers: 16230, wal_bytes: 1024000, wal_records: 564.3, full_page_images: 130.6, uncorrected_wal_bytes: 1170000, uncorrected_images: 148.4, writing_commits: 90.51, rows: 2382, buffers_read: 0, extra_buffers: 604.6, failed_share: 0%, deadlocks: 0, lock_waiters: 0, busy_cores: 0.235, overlap: 95.88%}
+  model: {execution_time: 157.1ms, buffers: 15160, wal_bytes: 1058000, wal_records: 565.5, full_page_images: 135.3, uncorrected_wal_bytes: 1197000, uncorrected_images: 152.1, writing_commits: 90.76, calls: 442.9, rows: 2379, buffers_read: 0, extra_buffers: 559.5, failed_share: 0%, deadlocks: 0, lock_waiters: 0, busy_cores: 0.236, overlap: 95.69%}
 
 imported: {server: []}
 

@@ -204,30 +204,30 @@ workload:
         name: {distinct: -1, width: 10}
         email: {distinct: -1, width: 21}
   statements:
-    insert_comments: {wal_correction: {record_bytes: 1.02, images: 4.66, image_bytes: 4.73}, planning_time: 16.76us, startup_time: 84.53us, row_factor: 12.2, row_factor_limit: 77.4us}
-    insert_events: {wal_correction: {images: 1.76}, planning_time: 12.98us, startup_time: 36.4us, row_factor: 5.27, row_factor_limit: 72us}
-    insert_issue_labels: {wal_correction: {record_bytes: 0.831, images: 1.76, image_bytes: 1.99}, planning_time: 11.72us, startup_time: 17.08us, row_factor: 2.47, row_factor_limit: 48us}
-    insert_issues: {hot_share: 0.56%, wal_correction: {record_bytes: 1.02, images: 2.24, image_bytes: 2.27}, planning_time: 23.01us, startup_time: 78.21us, row_factor: 11.3, row_factor_limit: 108.5us}
-    insert_jobs: {wal_correction: {record_bytes: 0.292, images: 2.02, image_bytes: 2.22}, planning_time: 11.95us, startup_time: 33.95us, row_factor: 4.92, row_factor_limit: 72us}
-    select_comments: {planning_time: 176.5us, startup_time: 40.27us, row_factor: 5.83, row_factor_limit: 11.49us}
-    select_issues: {hot_share: 0.56%, extra_buffers: 4.74, wal_correction: {record_bytes: 0.426}, planning_time: 78.8us, startup_time: 15.44us, row_factor: 2.24, row_factor_limit: 2.437ms}
-    select_issues_2: {hot_share: 0.56%, wal_correction: {record_bytes: 3.64}, planning_time: 198.1us, startup_time: 43.38us, row_factor: 6.28, row_factor_limit: 42.64us}
-    select_issues_3: {hot_share: 0.56%, extra_buffers: 2, wal_correction: {record_bytes: 1.4}, planning_time: 346.6us, startup_time: 30.77us, row_factor: 4.46, row_factor_limit: 3.672us}
-    select_issues_4: {hot_share: 0.56%, planning_time: 165.1us, startup_time: 18.53us, row_factor: 2.68, row_factor_limit: 2.192us}
-    select_issues_5: {hot_share: 0.56%, extra_buffers: 0.601, planning_time: 84.14us, startup_time: 33.61us, row_factor: 4.87, row_factor_limit: 1.002us}
-    select_jobs: {extra_buffers: 0.308, wal_correction: {record_bytes: 1.09, images: 1.77, image_bytes: 1.77}, planning_time: 77.47us, startup_time: 44.07us, row_factor: 6.38, row_factor_limit: 28.25us}
-    select_issues_6: {selectivity_factor: 0.0541, hot_share: 0.56%, wal_correction: {record_bytes: 1.05}, planning_time: 152.8us, startup_time: 106.5us, row_factor: 15.4, row_factor_limit: 140.2us}
-    select_api_tokens: {planning_time: 37.79us, startup_time: 27.12us, row_factor: 3.93, row_factor_limit: 2.762ms}
-    select_issue_labels: {selectivity_factor: 0.877, planning_time: 172.9us, startup_time: 27.52us, row_factor: 3.98, row_factor_limit: 3.536us}
-    select_memberships: {wal_correction: {record_bytes: 0.724}, planning_time: 178.4us, startup_time: 23.16us, row_factor: 3.35, row_factor_limit: 5.05us}
-    select_events: {extra_buffers: 94.7, wal_correction: {record_bytes: 5.16}, planning_time: 657.7us, startup_time: 940.4us, row_factor: 136, row_factor_limit: 328.7us}
-    select_projects: {extra_buffers: 1.31, wal_correction: {record_bytes: 0.872}, planning_time: 211.2us, startup_time: 14.95us, row_factor: 2.17, row_factor_limit: 1.814us}
-    select_sessions: {planning_time: 51.35us, startup_time: 21.59us}
-    update_issues: {hot_share: 0.56%, wal_correction: {record_bytes: 1.03, images: 1.09, image_bytes: 1.1}, planning_time: 58.61us, startup_time: 40.34us, row_factor: 5.84, row_factor_limit: 24us}
-    update_issues_2: {hot_share: 0.56%, wal_correction: {record_bytes: 0.934, images: 0.452, image_bytes: 0.451}, planning_time: 52.68us, startup_time: 23.37us, row_factor: 3.38, row_factor_limit: 24us}
-    update_jobs: {wal_correction: {record_bytes: 0.588, images: 1.8, image_bytes: 1.9}, planning_time: 43.21us, startup_time: 42.6us, row_factor: 6.17, row_factor_limit: 24us}
-    update_projects: {extra_buffers: 0.333, wal_correction: {record_bytes: 0.856, images: 1.86, image_bytes: 1.96}, planning_time: 45.51us, startup_time: 40.88us, row_factor: 5.92, row_factor_limit: 72us}
-  costs: {row_factor: 3.95, overhead_factor: 4.25, warm_caches: true, idle_refill: 0.15ms}
+    insert_comments: {wal_correction: {record_bytes: 1.01, images: 3.85, image_bytes: 3.87}, planning_time: 17.59us, startup_time: 85.89us, row_factor: 13.1, row_factor_limit: 77.4us}
+    insert_events: {wal_correction: {images: 1.4}, planning_time: 13.63us, startup_time: 38.08us, row_factor: 5.81, row_factor_limit: 72us}
+    insert_issue_labels: {wal_correction: {record_bytes: 0.817, images: 1.5, image_bytes: 1.67}, planning_time: 12.3us, startup_time: 17.92us, row_factor: 2.73, row_factor_limit: 48us}
+    insert_issues: {wal_correction: {record_bytes: 0.996, images: 0.856, image_bytes: 0.854}, planning_time: 24.15us, startup_time: 80.05us, row_factor: 12.2, row_factor_limit: 84.48us}
+    insert_jobs: {wal_correction: {record_bytes: 0.292, images: 1.57, image_bytes: 1.68}, planning_time: 12.54us, startup_time: 35.5us, row_factor: 5.41, row_factor_limit: 72us}
+    select_comments: {planning_time: 185.2us, startup_time: 41.37us, row_factor: 6.31, row_factor_limit: 11.49us}
+    select_issues: {extra_buffers: 11.4, wal_correction: {record_bytes: 0.613}, planning_time: 82.7us, startup_time: 17.99us, row_factor: 2.74, row_factor_limit: 2.449ms}
+    select_issues_2: {wal_correction: {record_bytes: 4.81}, planning_time: 207.9us, startup_time: 43.75us, row_factor: 6.67, row_factor_limit: 42.64us}
+    select_issues_3: {extra_buffers: 2, wal_correction: {record_bytes: 1.02}, planning_time: 363.7us, startup_time: 31.93us, row_factor: 4.87, row_factor_limit: 3.672us}
+    select_issues_4: {planning_time: 185.8us, startup_time: 20.7us, row_factor: 3.16, row_factor_limit: 2.192us}
+    select_issues_5: {extra_buffers: 0.574, planning_time: 88.3us, startup_time: 35.18us, row_factor: 5.37, row_factor_limit: 1.002us}
+    select_jobs: {extra_buffers: 0.267, wal_correction: {record_bytes: 1.11, images: 1.57, image_bytes: 1.68}, planning_time: 85.71us, startup_time: 48.2us, row_factor: 7.35, row_factor_limit: 29.22us}
+    select_issues_6: {selectivity_factor: 0.0541, wal_correction: {record_bytes: 0.924, images: 0.856, image_bytes: 0.854}, planning_time: 160.3us, startup_time: 103.6us, row_factor: 15.8, row_factor_limit: 137.5us}
+    select_api_tokens: {planning_time: 39.66us, startup_time: 28.3us, row_factor: 4.32, row_factor_limit: 2.762ms}
+    select_issue_labels: {found_share: 89.6%, planning_time: 181.5us, startup_time: 28.47us, row_factor: 4.34, row_factor_limit: 3.336us}
+    select_memberships: {wal_correction: {record_bytes: 0.815}, planning_time: 187.3us, startup_time: 23.97us, row_factor: 3.66, row_factor_limit: 5.05us}
+    select_events: {extra_buffers: 94.7, wal_correction: {record_bytes: 3.86}, planning_time: 690.3us, startup_time: 883.7us, row_factor: 135, row_factor_limit: 328.7us}
+    select_projects: {extra_buffers: 1.31, wal_correction: {record_bytes: 0.921}, planning_time: 221.7us, startup_time: 15.6us, row_factor: 2.38, row_factor_limit: 1.814us}
+    select_sessions: {planning_time: 53.89us, startup_time: 22.66us}
+    update_issues: {wal_correction: {record_bytes: 1.02, images: 0.856, image_bytes: 0.854}, planning_time: 64.86us, startup_time: 43.17us, row_factor: 6.58, row_factor_limit: 24us}
+    update_issues_2: {wal_correction: {record_bytes: 0.957, images: 0.856, image_bytes: 0.854}, planning_time: 58.75us, startup_time: 25.29us, row_factor: 3.86, row_factor_limit: 24us}
+    update_jobs: {wal_correction: {record_bytes: 0.588, images: 1.57, image_bytes: 1.68}, planning_time: 45.34us, startup_time: 44.79us, row_factor: 6.83, row_factor_limit: 24us}
+    update_projects: {wal_correction: {record_bytes: 0.837, images: 1.6, image_bytes: 1.61}, planning_time: 59.9us, startup_time: 42.65us, row_factor: 6.5, row_factor_limit: 96us}
+  costs: {row_factor: 4.34, overhead_factor: 3.88, warm_caches: true, idle_refill: 0.15ms}
 
 # the real server's figures, to which workload.statements and workload.costs are fitted
 measured:
@@ -268,7 +268,7 @@ measured:
     update_issues_2: {calls: 9.851/s, rows: 1, execution_time: 47.83us, min_time: 26us, planning_time: 82.89us, planned_share: 100%, buffers_hit: 7.78, buffers_read: 0, wal_bytes: 91.56, wal_records: 1, full_page_images: 0}
     update_jobs: {calls: 20.44/s, rows: 1, execution_time: 67.43us, min_time: 28.98us, planning_time: 67.99us, planned_share: 100%, buffers_hit: 8.12, buffers_read: 0, wal_bytes: 173.6, wal_records: 2.13, full_page_images: 0.004819}
     update_projects: {calls: 8.669/s, rows: 1, execution_time: 716.8us, min_time: 20.54us, planning_time: 71.61us, planned_share: 100%, buffers_hit: 6.602, buffers_read: 0, wal_bytes: 363, wal_records: 1.239, full_page_images: 0.03977}
-  model: {execution_time: 306.6ms, planning_time: 111.9ms, buffers: 19520, wal_bytes: 238300, wal_records: 364.2, full_page_images: 29.46, uncorrected_wal_bytes: 134200, uncorrected_images: 14.32, writing_commits: 49.76, rows: 1800, buffers_read: 0, extra_buffers: 355.1, failed_share: 0%, deadlocks: 0, lock_waiters: 0, busy_cores: 0.4488, overlap: 98.01%}
+  model: {execution_time: 317.6ms, planning_time: 115ms, buffers: 19690, wal_bytes: 198700, wal_records: 364.8, full_page_images: 24.15, uncorrected_wal_bytes: 135900, uncorrected_images: 14.79, writing_commits: 50.06, calls: 604.9, rows: 1802, buffers_read: 0, extra_buffers: 486.9, failed_share: 0%, deadlocks: 0, lock_waiters: 0, busy_cores: 0.4599, overlap: 97.06%}
 
 imported: {server: []}
 
