@@ -33,12 +33,11 @@ export const CAUSES: readonly (readonly [misses: readonly string[], cause: strin
       'bytes a call in real runs, and 217 to 393 with eight seeds of the model.',
   ],
   [
-    ['forum WAL', 'rate-limits WAL', 'lookups WAL', 'web WAL', 'reporting-heavy WAL'],
+    ['forum WAL', 'rate-limits WAL', 'web WAL', 'reporting-heavy WAL'],
     'These rest on 3 to 53 full-page images, which go to the statement that first touches a ' +
       'page after a checkpoint. Each is no miss on the other version. With eight seeds, the ' +
-      'model logs 0 to 6 images in `rate-limits` (real: 6), 11 to 35 in `lookups` (33) and 0 ' +
-      'to 5 in `reporting-heavy` (3), so chance explains those. It logs 69 to 84 in `forum` ' +
-      '(53, and 75 on version 18) and 0 to 5 in `web` (9, and 1 on version 15), where chance ' +
-      'is likely but not shown.',
+      'model logs 0 to 6 images in `rate-limits` (real: 6) and 0 to 5 in `reporting-heavy` (3), ' +
+      'so chance explains those. It logs 69 to 84 in `forum` (53, and 75 on version 18) and 0 ' +
+      'to 5 in `web` (9, and 1 on version 15), where chance is likely but not shown.',
   ],
 ];
