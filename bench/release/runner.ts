@@ -6,6 +6,8 @@ export interface Step {
   readonly name: string;
   /** The program and its arguments. */
   readonly command: readonly string[];
+  /** A command that writes nothing, and succeeds if `command` would change no output. */
+  readonly comparison?: readonly string[];
   /** Returns all that the outputs depend on. The step's own outputs among them do not count. */
   inputs(): Hashes;
   outputs(): Hashes;
@@ -26,6 +28,8 @@ export interface Release {
   log(line: string): void;
 }
 
+const CHANGED_INPUTS = 'its inputs have changed';
+
 /** Runs the steps in order until one fails. Returns whether all are then up to date. */
 export function runRelease(release: Release): boolean {
   const { steps, record, log } = release;
@@ -38,11 +42,13 @@ export function runRelease(release: Release): boolean {
   return checkRelease(release);
 }
 
-/** Names the steps that are out of date, and runs none. Returns true if there are none. */
-export function checkRelease({ steps, record, log }: Release): boolean {
+/** Names the steps that are out of date, and writes nothing. Returns true if there are none. */
+export function checkRelease({ steps, record, execute, log }: Release): boolean {
   const entries = readRecord<Entry>(record);
   const lines = steps.flatMap((step) => {
-    const reason = reasonToRun(step, entries[step.name]);
+    let reason = reasonToRun(step, entries[step.name]);
+    if (reason === CHANGED_INPUTS && step.comparison)
+      reason = execute({ ...step, command: step.comparison }) ? null : 'its output would change';
     return reason === null ? [] : [`${step.name} is out of date: ${reason}`];
   });
   for (const line of lines) log(line);
@@ -72,7 +78,7 @@ function runStep(step: Step, { record, execute, log }: Release): boolean {
 /** Returns null if the step is up to date. */
 function reasonToRun(step: Step, entry: Entry | undefined): string | null {
   if (entry === undefined) return 'no finished run is recorded';
-  if (entry.inputs !== inputsOf(step)) return 'its inputs have changed';
+  if (entry.inputs !== inputsOf(step)) return CHANGED_INPUTS;
   const outputs = step.outputs();
   const names = Object.keys({ ...entry.outputs, ...outputs });
   const changed = names.find((name) => outputs[name] !== entry.outputs[name]);

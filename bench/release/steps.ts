@@ -274,6 +274,7 @@ function guideStep(guide: string): Step {
   return {
     name: `guides/${guide}`,
     command: npm('docs:output', guide),
+    comparison: npm('docs:output', '--check', guide),
     inputs: () => ({
       ...exampleCode(checkout.text(page)),
       ...scenarios(),
@@ -306,6 +307,7 @@ function pictureStep(file: string): Step {
   return {
     name: `pictures/${file}`,
     command: npm('pictures', file),
+    comparison: npm('pictures', '--check', file),
     inputs: () => ({
       ...pictureCode(file),
       ...scenarios(),

@@ -150,6 +150,25 @@ describe('a release', () => {
     expect(read('picture')).toBe('a herd');
   });
 
+  test.each([
+    [{ drawing: 'a herd\n' }, [], ['picture']],
+    [{ drawing: 'a flock' }, ['picture is out of date: its output would change'], ['picture']],
+    [{ picture: 'a scribble' }, ['picture is out of date: picture has changed'], []],
+    [{ manual: 'other words' }, [], []],
+  ])('is checked after the change %j by comparing the output', (change, said, compared) => {
+    const steps = [{ ...STEPS[2], comparison: ['compare', 'drawing', 'picture'] }];
+    release({}, steps);
+    write(change);
+    const before = [read('picture'), read('record.json')];
+    const [ran, lines] = [[] as string[], [] as string[]];
+    const execute = ({ name, command: [program, from, to] }: Step) =>
+      ran.push(name) > 0 && program === 'compare' && read(from).trim() === read(to);
+    const [record, log] = [join(root, 'record.json'), (line: string) => lines.push(line)];
+    expect(checkRelease({ steps, record, execute, log })).toBe(said.length === 0);
+    expect([lines, ran]).toEqual([said, compared]);
+    expect([read('picture'), read('record.json')]).toEqual(before);
+  });
+
   test('says what to do about a damaged record', () => {
     write({ 'record.json': '<<<<<<< HEAD' });
     expect(release).toThrow('restore it, or delete it');
