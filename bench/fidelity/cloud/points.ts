@@ -9,13 +9,16 @@ import { ARSENVLAD } from './sources/arsenvlad.ts';
 import { BARTOLINI } from './sources/bartolini.ts';
 import { BENCHANT } from './sources/benchant.ts';
 import { CLICKHOUSE } from './sources/clickhouse.ts';
+import { CLOUDLOGICS } from './sources/cloudlogics.ts';
 import { DIGOAL } from './sources/digoal.ts';
 import { GNOSIA93 } from './sources/gnosia93.ts';
 import { KANDA } from './sources/kanda.ts';
+import { KIRANSABNE04 } from './sources/kiransabne04.ts';
 import { MICROSOFT_AKS } from './sources/microsoft-aks.ts';
 import { MOPPEL } from './sources/moppel.ts';
 import { NIDMGH } from './sources/nidmgh.ts';
 import { PERCONA } from './sources/percona.ts';
+import { PG_RAFT } from './sources/pg-raft.ts';
 import { SERVERSCAMP } from './sources/serverscamp.ts';
 import { SMITH } from './sources/smith.ts';
 import { SNOUTDATA } from './sources/snoutdata.ts';
@@ -55,13 +58,16 @@ const SOURCES = [
   ARSENVLAD,
   BARTOLINI,
   BENCHANT,
+  CLOUDLOGICS,
   DIGOAL,
   GNOSIA93,
   KANDA,
+  KIRANSABNE04,
   MICROSOFT_AKS,
   MOPPEL,
   NIDMGH,
   PERCONA,
+  PG_RAFT,
   SMITH,
   SNOUTDATA,
   SUPABASE,
