@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { warningFields } from '../../src/measure/warnings.ts';
 import { steadyStartWarnings } from '../../src/run/steady-warnings.ts';
 import { findCapacity } from '../../src/studies/capacity/capacity.ts';
+import { limitingResults } from '../../src/studies/capacity/probe.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 
 /** Returns the load at which the latency, multiplied by `factor`, reaches 52 ms. */
@@ -70,3 +71,28 @@ slo: [latency.p99 < 52ms]`);
   expect(partial[0].text).toMatch(/^in the confirmation.*`pgherd run`/);
   expect(partial[0].text).not.toContain('`duration`');
 });
+
+test.each([
+  ['window', []],
+  ['whole', ['errors < 5']],
+])(
+  'the limits of a %s run are the checks that it decides and less load repairs',
+  async (kind, more) => {
+    const run = loaded(`
+duration: 60s
+hardware: {db: {cores: 1, price: 100}}
+servers: {pg1: {}}
+workload: {clients: {app: {count: 8, rate: 50/s, run: select-only}}}
+slo: [latency.p99 < 52ms, latency.p99 < 5ms, errors < 5, outage.read < 1s,
+      throughput.tps > 10, cost.monthly < 500]`);
+    const { simulator } = stubSimulator({ demands: { app: 0.01 } });
+    const [result] = await simulator.simulate([{ run, seed: 1 }]);
+
+    const limits = limitingResults({ kind, factor: 1, peakAt: null, run, result });
+    expect(limits.map(({ text, holds }) => [text, holds])).toEqual([
+      ['latency.p99 < 52ms', true],
+      ['latency.p99 < 5ms', false],
+      ...more.map((text) => [text, true]),
+    ]);
+  },
+);

@@ -61,6 +61,23 @@ describe('a failure', () => {
     expect(slow.writes.typical - quick.writes.typical).toBeCloseTo(200);
   });
 
+  test('includes a person’s response only if that person fails over', async () => {
+    const text = SCENARIO.replace(/patroni.*\netcd.*/, 'on_call: {response: 2min}');
+    const options = { only: ['host:one'], moments: 1, remedies: false };
+    const onCall = async (effect) =>
+      (
+        await drill(
+          loaded(text),
+          failingSimulator(() => effect),
+          options,
+        )
+      ).failures[0];
+
+    const promoted = await onCall({ failover: 25 });
+    expect(promoted).toMatchObject({ recovery: 'person', writes: { typical: 25 + 120 } });
+    expect((await onCall({ restart: 5 })).recovery).toBe('waits');
+  });
+
   test.each([true, false])(
     'can lose commits although no moment did: %s',
     async (isAsynchronous) => {

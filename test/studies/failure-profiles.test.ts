@@ -4,7 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { canBeWired, profiledNames, referenceRun } from '../../bench/profiles/failures.ts';
 import { DESIGNS, parseDesign } from '../../src/components/wiring/catalog.ts';
 import { requirementsOf } from '../../src/run/requirements.ts';
+import { entryOf, outcomesIn } from '../../src/studies/designs/failures/entries.ts';
 import { confirmedFailures, estimatedFailures } from '../../src/studies/designs/failures/index.ts';
+import { NeutralNames } from '../../src/studies/designs/failures/names.ts';
 import { FAILURE_PROFILES } from '../../src/studies/designs/failures/shipped.ts';
 import { deriveOrThrow } from '../../src/studies/experiments/executor.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
@@ -63,6 +65,29 @@ describe('the arithmetic', () => {
     expect(Math.abs(lost(50_000) / 50_000 - 1)).toBeLessThan(0.1);
     expect([lost(0.01), lost(0)]).toEqual([1, null]);
     expect(estimate('patroni-sync').figures.lostCommits).toBe(0);
+  });
+
+  test('an entry gives its outcomes back, with lost commits in proportion to the load', () => {
+    const names = new NeutralNames(referenceRun('patroni').scenario);
+    const at = (commitsPerSecond) => ({
+      commitsPerSecond,
+      operations: { write: true, read: true },
+    });
+    const outcomesAt = (rate) => ({
+      probed: [
+        {
+          write: { state: 'repaired', seconds: 30 },
+          read: { state: 'over', seconds: 4 },
+          loss: { commits: 2 * rate, seconds: 2, lastsUntil: 'repair' },
+          ...{ isPartial: true, hasSplitBrain: true, isByHand: true, crashed: 'pg1', cause: null },
+        },
+      ],
+      inFlight: [0.25, 0].map((seconds) => ({ commits: seconds * rate, seconds })),
+      canLose: true,
+    });
+    const entry = entryOf(outcomesAt(100), at(100), names);
+    for (const rate of [100, 4000])
+      expect(outcomesIn(entry, at(rate), names)).toEqual(outcomesAt(rate));
   });
 
   test('a mirror adds the replay of the load to its failover, and a standby does not', () => {

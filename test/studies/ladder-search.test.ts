@@ -1,6 +1,8 @@
 /** The logic of the ladder, on servers that serve 100 reads a second each. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { tableUses } from '../../src/studies/baseline/table-use.ts';
 import { walkLadder } from '../../src/studies/ladder/ladder.ts';
+import { partition } from '../../src/studies/ladder/partition.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 
 /** The standbys share the reads. Tuned servers have `tuned` times the latency. */
@@ -56,4 +58,67 @@ test('no step suffices beyond the most standbys, which still help', async () => 
   const ladder = await ladderAt(2000);
   expect(ladder).toMatchObject({ first: null, changes: null });
   expect(rungOf(ladder, 'replicate')).toMatchObject({ status: 'helps', outcome: { servers: 9 } });
+});
+
+describe('with made-up plans', () => {
+  /** Each table has a transaction of the same name, which scans it for one `id`. */
+  function scenarioOf(tables, clients) {
+    const byName = (valueFor) => new Map(tables.map((each) => [each.name, valueFor(each)]));
+    const statements = tables.map(({ name, cost = 1 }) => ({
+      generic: {
+        ...{ 'Node Type': 'Seq Scan', 'Relation Name': name, Schema: 'public', Alias: name },
+        ...{ 'Total Cost': cost, Filter: `(${name}.id = 1)` },
+      },
+    }));
+    const common = { schema: 'public', parent: null, columns: [{ name: 'id' }], indexes: [] };
+    const catalog = { tables: tables.map(({ name, kind = 'r' }) => ({ ...common, name, kind })) };
+    const scan = (name) => `SELECT * FROM ${name} WHERE id = 1;`;
+    const workload = {
+      schema: tables.map(({ name }) => `CREATE TABLE ${name} (id int);`).join('\n'),
+      statistics: byName(({ rows }) => ({ rows })),
+      transactions: byName(({ name }) => ({ kind: 'script', name, script: scan(name) })),
+      clients: new Map(Object.entries(clients)),
+      plans: { catalog, facts: {}, statements },
+    };
+    return { workload };
+  }
+
+  const mix = (weights) =>
+    Object.entries(weights).map(([transaction, weight]) => ({ transaction, weight }));
+
+  test('a table weighs its scans a second times their cost, over all client groups', () => {
+    const tables = [{ name: 'idle' }, { name: 'users', cost: 2 }, { name: 'orders', cost: 10 }];
+    const scenario = scenarioOf(tables, {
+      app: { rate: 100, count: 8, run: mix({ users: 3, orders: 1 }) },
+      closedLoop: { rate: null, count: 5, run: mix({ orders: 7 }) },
+    });
+    expect(tableUses(scenario).map(({ name, weight }) => [name, weight])).toEqual([
+      ['orders', (25 + 5) * 10],
+      ['users', 75 * 2],
+      ['idle', 0],
+    ]);
+  });
+
+  const proposalsFor = (orders, scanned = 'orders') => {
+    const tables = [
+      { name: 'orders', rows: 100_000, ...orders },
+      { name: 'users', rows: 10 },
+    ];
+    const scenario = scenarioOf(tables, { app: { rate: 1, run: mix({ [scanned]: 1 }) } });
+    return partition.propose({ scenario, values: {} });
+  };
+
+  test('a table of 100,000 rows is partitioned by the column of its scans', () => {
+    expect(proposalsFor({})).toMatchObject([
+      [{ summary: 'orders by id, 16 partitions' }, { summary: 'orders by id, 64 partitions' }],
+    ]);
+  });
+
+  test.each([
+    ['smaller', { rows: 99_999 }, 'orders'],
+    ['partitioned already', { kind: 'p' }, 'orders'],
+    ['not in use', {}, 'users'],
+  ])('a table that is %s is left alone', (_, orders, scanned) => {
+    expect(proposalsFor(orders, scanned)).toMatch(/^no unpartitioned table in use/);
+  });
 });
