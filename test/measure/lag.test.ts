@@ -4,6 +4,7 @@ import { Lag } from '../../src/measure/metrics/replication/lag.ts';
 import { TimedPositions } from '../../src/measure/metrics/replication/timed-positions.ts';
 import { lawSeed } from '../helpers/seeds.ts';
 import { metric, play } from '../published/run.ts';
+import { play as playStage } from './stage.ts';
 
 /** After a pause, either the primary flushes more WAL or the standby advances. */
 const step = fc.record({
@@ -79,4 +80,18 @@ faults:
   expect(of('standby.wal.lsn.replayed')).toBeGreaterThan(of('main.wal.lsn.last'));
   expect(of('standby.replication.replay_lag.end')).toBeCloseTo(60 - restoredAt, 0);
   expect(of('standby.replication.replay_lag.bytes.end')).toBeGreaterThan(90 * 200); // its commits
+});
+
+test.each([10, 50, 300])('a slot’s retained WAL is right to 64 kB, with flushes of %i kB', (kB) => {
+  const [restartLsn, bytes] = [2 ** 24, kB * 1024];
+  const { get } = playStage({}, (stage) => {
+    stage.flush(0, restartLsn);
+    stage.addSlot({ name: 'feed', restartLsn });
+    for (let second = 1; second <= 100; second++)
+      stage.at(second).flush(0, restartLsn + second * bytes);
+  });
+  // Over the 100 seconds, the slot retains 0 to 99 flushes.
+  const error = 49.5 * bytes - get('servers.pg1.slots.feed.retained_bytes.mean');
+  expect(Math.abs(error)).toBeLessThan(64 * 1024);
+  expect(get('servers.pg1.slots.feed.retained_bytes.end')).toBe(100 * bytes);
 });

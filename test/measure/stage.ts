@@ -8,6 +8,7 @@ import type {
   Observed,
   ObservedBackend,
   ObservedLockOwner,
+  ObservedSlot,
   ObservedTable,
 } from '../../src/measure/observed.ts';
 import { Detail } from '../../src/postgres/detail.ts';
@@ -285,6 +286,14 @@ export class Stage {
       heap: { ...none, ...statistics, changed, ...heap },
       indexes: [],
     });
+  }
+
+  /** Gives the first server its only replication slot. */
+  addSlot(given: Partial<ObservedSlot> & Pick<ObservedSlot, 'name' | 'restartLsn'>): void {
+    const slot = { isTemporary: false, owner: null, catalogXmin: { xid: 0 }, ...given };
+    const server = this.server(0);
+    server.slots = { ...server.slots, all: [slot], find: () => slot };
+    this.postgres.slot.emit(0, 0, slot.owner === null ? 0 : 1);
   }
 
   server(index: number): StageServer {

@@ -1,6 +1,8 @@
 /** The sampled waits against exact counts of the same run, and statements that do not finish. */
 import { expect, test } from 'vitest';
 import { WaitSampler } from '../../src/measure/waits/sampler.ts';
+import { followProcess } from '../../src/measure/waits/servers.ts';
+import { step } from '../../src/measure/waits/steps.ts';
 import { loadScenario } from '../../src/run/index.ts';
 import { simulate } from '../../src/run/simulate.ts';
 
@@ -66,6 +68,42 @@ test.each([
     },
   });
   expect(sample(run).sampler.horizonHolderOf('pg1')).toBe(holder);
+});
+
+test.each([
+  ['remote_apply', '1s', 'replay-delay'],
+  ['remote_apply', 0, 'flush'],
+  ['on', '1s', 'flush'],
+])('a commit at %s with an apply delay of %s waits for the standby’s %s', (level, delay, kind) => {
+  const run = runOf({
+    duration: '3s',
+    hardware: { db: { disk: { kind: 'nvme', fsync: '100ms' } } },
+    postgresql: { synchronous_standby_names: 'pg2', synchronous_commit: level },
+    servers: { pg1: {}, pg2: { standby_of: 'pg1', recovery_min_apply_delay: delay } },
+    workload: { pgbench: { scale: 1 }, clients: { app: { count: 1, run: 'simple-update' } } },
+  });
+  const chains = sample(run)
+    .sampler.slicesOf('app')
+    .flatMap(({ waits }) => [...waits.byKey.values()])
+    .filter(({ chain }) => chain[0].kind === 'standby');
+  const timeOf = (some) => some.reduce((sum, { time }) => sum + time, 0);
+  const expected = chains.filter(({ chain }) => chain[1]?.kind === kind && chain[1].on === 'pg2');
+  expect(timeOf(expected) / timeOf(chains)).toBeGreaterThan(0.6);
+});
+
+// Shared buffers hold 1000 pages, and the operating system's cache 2000.
+test.each([
+  ['IO.DataFileRead', 1500, step('read', 'pg1', 'cold-cache')],
+  ['IO.DataFileRead', 5000, step('read', 'pg1', 'memory')],
+  ['IO.DataFileWrite', 5000, step('write', 'pg1')],
+  ['IO.WalSync', 5000, step('flush', 'pg1')],
+])('on a saturated disk, only a read names its cause: %s, %i pages', (name, pages, first) => {
+  const limit = step('iops', 'pg1');
+  const devices = { disk: () => [limit], isReading: () => true };
+  const storage = { tables: [{ pages }], cache: { currentCapacity: 2000, oneOf: 1 } };
+  const settings = { shared_buffers: 1000 * 8192 };
+  const server = { name: 'pg1', host: { memoryBytes: 2 ** 25 }, storage, settings };
+  expect(followProcess({ devices }, server, { name })).toEqual([first, limit]);
 });
 
 test('statements count the time of calls that fail or still run, from the warm-up on', () => {

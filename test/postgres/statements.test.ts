@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND } from '../../src/kernel/index.ts';
 import { HINTS_MISSING } from '../../src/postgres/heap/page-population.ts';
+import { ACCOUNTS } from '../../src/workload/pgbench.ts';
+import { commitRecord, statement } from '../../src/workload/script.ts';
 import { play, type Step, UPDATE } from '../helpers/sql.ts';
 import { FSYNC } from '../helpers/world.ts';
 
@@ -205,6 +207,32 @@ describe('REPEATABLE READ', () => {
     expect(late(REPEATABLE, open)).toContain('40001');
     const lock = 'SELECT * FROM pgbench_accounts WHERE aid = 1 FOR SHARE';
     expect(late(REPEATABLE, [[100, UPDATE]], lock)).toContain('40001');
+  });
+
+  // The manual, section 13.2.2: only a first updater that commits causes the failure.
+  test.each([
+    ['END', '40001'],
+    ['ROLLBACK', 'complete'],
+  ])('an update waits for the %s of a DELETE, and then gives %s', (end, answer) => {
+    const open: Step[] = [
+      [90, 'BEGIN'],
+      [100, DELETE],
+      [505, end],
+    ];
+    const line = late(REPEATABLE, open);
+    expect(Number.parseInt(line, 10)).toBeGreaterThanOrEqual(505);
+    expect(line).toContain(answer);
+  });
+
+  // nodeModifyTable.c: ExecCheckTupleVisible
+  test.each([
+    ['a given key', insert(100_001)],
+    ['the next key of a sequence', statement('insert', ACCOUNTS, 0, true, commitRecord())],
+  ])('ON CONFLICT gives 40001 for a row with %s that the snapshot does not see', (_, first) => {
+    const second = `${insert(100_001)} ON CONFLICT DO NOTHING`;
+    expect(late(REPEATABLE, [[100, first]], second)).toContain('40001');
+    expect(late(REPEATABLE, [[0, first]], second)).toContain('complete');
+    expect(late('BEGIN', [[100, first]], second)).toContain('complete');
   });
 
   // PostgreSQL 15.18 and 18.6, by INSERTs of rows that refer to the one that was changed

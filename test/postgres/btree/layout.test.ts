@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/kernel/random.ts';
 import { Boundaries } from '../../../src/postgres/btree/boundaries.ts';
+import { BTree } from '../../../src/postgres/btree/btree.ts';
 import {
   BuiltTree,
   builtFanOut,
@@ -71,4 +72,18 @@ test('sorted bounds agree with a plain sorted list', () => {
     expect(bounds.floor(position)).toBe(below?.entry ?? -1);
     expect(bounds.above(position)).toBe(above?.bound ?? Number.POSITIVE_INFINITY);
   }
+});
+
+// nbtree/README: every page but the rightmost of its level has a high key.
+test.each([
+  ['the first leaf', 0, 366, 1],
+  ['a middle leaf', 500, 366, 1],
+  ['the rightmost leaf', 999, 1000 - 2 * 366, 0],
+])('a full-page image of %s has all of its items', (_, position, rows, highKeys) => {
+  const keys = { keyBytes: 4, unique: false, rowsPerKey: 1, fillfactor: 90 };
+  const tree = new BTree({ relation: 1, heapRowsPerPage: 61, version: 17, ...keys }, 1000);
+  const [record] = tree.insert(position, { horizon: 0, isNewVersion: false }).records;
+  const [header, special, tuple, linePointer] = [24, 16, 16, 4];
+  const items = rows + 1 + highKeys;
+  expect(record.blocks[0].pageBytes).toBe(header + special + items * (tuple + linePointer));
 });

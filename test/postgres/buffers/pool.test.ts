@@ -222,6 +222,36 @@ describe('a page that is not cached', () => {
     expect(pool.lsnOf(pool.find(page(0)))).toBe(0);
   });
 
+  /** Returns a pool with two pages changed since the redo pointer, one of which it has evicted. */
+  function changedSinceRedo(): pools.BufferPool {
+    const pool = full(4);
+    pool.evictedLsns.moveRedo(1000);
+    pool.markDirty(0, 3000);
+    for (let block = 4; block < 8; block++) pool.load(page(block));
+    pool.markDirty(pool.find(page(4)), 1000);
+    pool.markDirty(pool.find(page(7)), 2000);
+    return pool;
+  }
+
+  const TO_REDO = [
+    [page(7), 2000],
+    [page(0), 3000],
+  ];
+
+  test('a crash leaves to redo all pages changed after the redo pointer, cached or not', () => {
+    const pool = changedSinceRedo();
+    pool.evictedLsns.rememberAll(pool);
+    expect(pool.evictedLsns.inOrder()).toEqual(TO_REDO);
+  });
+
+  test('a copy of a data directory has the LSNs of its source, and none of its own', () => {
+    const { evictedLsns } = new BufferPool(4);
+    evictedLsns.moveRedo(1000);
+    evictedLsns.remember(page(9), 5000);
+    evictedLsns.adopt(changedSinceRedo());
+    expect(evictedLsns.inOrder()).toEqual(TO_REDO);
+  });
+
   test('other backends that need the page wait for its I/O, so it is read once', () => {
     const pool = full(4);
     const mine = pool.victim();

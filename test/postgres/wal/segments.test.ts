@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Process, SECOND } from '../../../src/kernel/index.ts';
+import { readLsn } from '../../../src/postgres/lsn.ts';
 import { segmentOf } from '../../../src/postgres/wal/retention.ts';
 import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { World } from '../../helpers/world.ts';
@@ -137,4 +138,23 @@ describe('the files of pg_wal', () => {
     expect(segments.bytes).toBeLessThanOrEqual(SMALL.max_wal_size + 2 * WAL_SEGMENT_BYTES);
     expect(world.host('pg2').disk.usedBytes).toBe(segments.bytes);
   });
+});
+
+// pg_lsn.c: pg_lsn_in_internal
+describe('the text of an LSN is two halves of one to eight hexadecimal digits', () => {
+  test.each([
+    ['0/0', 0],
+    ['1/0', 2 ** 32],
+    ['16/B374D848', 0x16_b374d848],
+    ['00000016/b374d848', 0x16_b374d848],
+  ])('%s is %d', (text, lsn) => {
+    expect(readLsn(text)).toBe(lsn);
+  });
+
+  test.each(['', '16', '16/', '/16', 'G/0', '-1/0', ' 0/1', '0/1 ', '0/123456789', '123456789/0'])(
+    '%j is invalid',
+    (text) => {
+      expect(readLsn(text)).toBeNull();
+    },
+  );
 });
