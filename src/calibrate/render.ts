@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import { printable } from '../import/secrets.ts';
 import { counted, formatPercent, formatSeconds, formatWhole } from '../kernel/format.ts';
 import { LARGEST_CHECK_ERROR } from '../measure/error-ranges.ts';
+import { COST_MODEL } from '../scenario/resolve/cost-model.ts';
 import type { Calibration, Check, Plan } from './calibrate.ts';
 import { median } from './samples.ts';
 
@@ -95,6 +96,7 @@ export function renderProfile(calibration: Calibration, date: string): string {
     date,
     server_version: server.version,
     cores,
+    cost_model: COST_MODEL,
     check_error: Number(checkError(checks).toFixed(3)),
   };
   const profile = { calibration: record, ...fit.profile };

@@ -5,8 +5,9 @@
  * The defaults were measured on PostgreSQL 15.18, one core of a 2.6 GHz AMD EPYC, pgbench scale 10
  * with fillfactor 80, everything cached and one client on the same core, using the kernel's
  * accounting of backend CPU time. Per transaction with the prepared protocol: select-only 10.3 us,
- * simple-update 44.8, tpcb-like 66.7, BEGIN and END alone 10.7. With the simple protocol: 21.5,
- * 69.4, 89.1 and 9.9. Statement costs are the differences.
+ * simple-update 44.8, tpcb-like 66.7, BEGIN and END alone 10.7. Statement costs are the
+ * differences. Parsing and planning are fitted to the ratios between the protocols on PostgreSQL 15
+ * and 18 (`bench/fidelity/protocols`).
  *
  * Each step of a process has one fixed cost. `load-costs.ts` adds terms for remote clients, TLS and
  * large tables. The host's cores then add cold caches and apply their speed (`hardware/cores/`).
@@ -24,6 +25,21 @@ export interface StatementCost {
   readonly execute: Nanoseconds;
 }
 
+/** The costs of parsing and planning beyond a statement's `plan`, on the reference host. */
+export interface PlanningCosts {
+  /** Multiplies `PlanningWork`, whose terms give the proportions between a statement's parts. */
+  readonly workFactor: number;
+  /** Reading both ends of a joined column's index (selfuncs.c: get_actual_variable_range). */
+  readonly joinedIndex: Nanoseconds;
+  readonly writtenColumn: Nanoseconds;
+  /**
+   * An unnamed statement of the extended protocol has more messages, and its trees are copied into
+   * the plan cache. That takes a fixed time, and a share of its further planning.
+   */
+  readonly unnamed: Nanoseconds;
+  readonly unnamedShare: number;
+}
+
 /** A host's CPU costs in nanoseconds. Per-byte costs may be fractional. */
 export interface CostProfile extends IoCosts {
   /** The terms for remote clients, TLS and large tables; `NO_LOAD` if absent. */
@@ -34,6 +50,7 @@ export interface CostProfile extends IoCosts {
   /** Receiving a message, answering it, and the dispatch between. */
   readonly message: Nanoseconds;
   readonly statements: Readonly<Record<MeasuredVerb, StatementCost>>;
+  readonly planning: PlanningCosts;
   /** Ending a transaction that wrote: commit record, commit log, ProcArray, locks. */
   readonly commit: Nanoseconds;
   /** Rechecking a row after waiting for its lock. */
@@ -118,11 +135,18 @@ export const DEFAULT_COSTS: CostProfile = {
   message: 4 * MICROSECOND,
   statements: {
     begin: { plan: 0, execute: 1 * MICROSECOND },
-    select: { plan: 10 * MICROSECOND, execute: 6.5 * MICROSECOND },
-    update: { plan: 6 * MICROSECOND, execute: 8 * MICROSECOND },
-    insert: { plan: 6 * MICROSECOND, execute: 5 * MICROSECOND },
+    select: { plan: 14 * MICROSECOND, execute: 6.5 * MICROSECOND },
+    update: { plan: 19 * MICROSECOND, execute: 8 * MICROSECOND },
+    insert: { plan: 10 * MICROSECOND, execute: 5 * MICROSECOND },
     commit: { plan: 0, execute: 1 * MICROSECOND },
     rollback: { plan: 0, execute: 1 * MICROSECOND },
+  },
+  planning: {
+    workFactor: 1.55,
+    joinedIndex: 10 * MICROSECOND,
+    writtenColumn: 1 * MICROSECOND,
+    unnamed: 5 * MICROSECOND,
+    unnamedShare: 0.15,
   },
   commit: 5 * MICROSECOND,
   recheck: 3 * MICROSECOND,

@@ -44,7 +44,19 @@ export function statement(
   usage: StatementUsage | null = null,
 ): Statement {
   const type = 'statement';
-  return { type, verb, relation, key, prepared, commit, details, usage, session: -1, origin: null };
+  return {
+    type,
+    verb,
+    relation,
+    key,
+    prepared,
+    commit,
+    details,
+    usage,
+    session: -1,
+    origin: null,
+    isUnnamed: false,
+  };
 }
 
 export function commitRecord(): CommitRecord {

@@ -532,9 +532,14 @@ export class Session {
     return !ownWrites.isUnsure(place);
   }
 
+  private stamp(statement: Statement): void {
+    statement.session = this.number;
+    statement.isUnnamed = this.group.options.isSimple === false && !statement.prepared;
+  }
+
   private send(statement: Statement): void {
     this.statement = statement;
-    statement.session = this.number;
+    this.stamp(statement);
     this.activity = 'reply';
     this.log?.sent(statement, this.inBlock);
     this.connections.send(statement);
@@ -570,8 +575,8 @@ export class Session {
 
   /** Sends a pipeline or a compound command, and accounts for each of its statements. */
   private *runBatch(batch: Batch) {
-    const { connections, number } = this;
-    for (const segment of batch.segments) for (const each of segment) each.session = number;
+    const { connections } = this;
+    for (const segment of batch.segments) for (const each of segment) this.stamp(each);
     this.activity = 'reply';
     this.log?.sent(batch, this.inBlock);
     this.silentBatch = batch;

@@ -13,7 +13,7 @@
  */
 
 import type { Nanoseconds } from '../../kernel/index.ts';
-import type { Costs } from '../costs.ts';
+import type { Costs, PlanningCosts } from '../costs.ts';
 import type { IndexLock } from '../locking/held-locks.ts';
 import type { Opens } from '../partitioning/opening.ts';
 import type { Statement } from '../protocol/statement.ts';
@@ -21,11 +21,15 @@ import type { Server } from '../server.ts';
 import type { CatalogEntry } from './catalog-cache.ts';
 import { PLAIN } from './statement-rows.ts';
 
-/** CPU time on the reference host beyond that of a lookup by key. */
+/** The work beyond that of a lookup by key. `PlanningCosts` turns it into CPU time. */
 export interface PlanningWork {
   /** Parsing, analysis and rewriting. */
   readonly analysis: Nanoseconds;
   readonly planner: Nanoseconds;
+  /** The joined columns with which an index begins. */
+  readonly joinedIndexes: number;
+  /** The columns that it writes, beyond those of the plain INSERT or UPDATE. */
+  readonly writtenColumns: number;
 }
 
 /** The executor's CPU time on the reference host beyond that of a lookup by key. */
@@ -76,17 +80,32 @@ export function replanned(statement: Statement, server: Server): Statement {
   return { ...statement, relation: later.relation, key: later.key, details, planning };
 }
 
-/** The CPU time of a statement's `PlanningWork` on this host; zero if its plan is cached. */
-export function planningCost({ planning, prepared }: Statement, costs: Costs): Nanoseconds {
-  if (prepared || planning === undefined) return 0;
-  const { analysis, planner } = planning.source.work;
-  return Math.round((analysis + planner) * costs.planningScale);
+/** Returns the CPU time of parsing and planning on this host, beyond the command's own `plan`. */
+export function planningCost(statement: Statement, costs: Costs): Nanoseconds {
+  const { planning, prepared, isUnnamed, verb } = statement;
+  if (prepared) return 0;
+  const further = planning ? timeOfWork(planning.source.work, costs.planning) : 0;
+  if (!isUnnamed || costs.planner(verb) === 0) return Math.round(further * costs.planningScale);
+
+  const { unnamed, unnamedShare } = costs.planning;
+  const copied = further * (1 + unnamedShare);
+  return Math.round(copied * costs.planningScale + unnamed * costs.statementScale);
+}
+
+/** Returns the whole CPU time of `work` on the reference host. */
+export function timeOfWork(work: PlanningWork, costs: PlanningCosts): number {
+  const analysis = work.analysis * costs.workFactor + work.writtenColumns * costs.writtenColumn;
+  return analysis + plannerTime(work, costs);
 }
 
 /** The part of `planningCost` that Postgres reports as planning time. */
 export function plannerCost({ planning, prepared }: Statement, costs: Costs): Nanoseconds {
   if (prepared || planning === undefined) return 0;
-  return Math.round(planning.source.work.planner * costs.planningScale);
+  return Math.round(plannerTime(planning.source.work, costs.planning) * costs.planningScale);
+}
+
+function plannerTime({ planner, joinedIndexes }: PlanningWork, costs: PlanningCosts): number {
+  return planner * costs.workFactor + joinedIndexes * costs.joinedIndex;
 }
 
 export class PlanCache {

@@ -217,6 +217,8 @@ export interface Statement {
   readonly relation: Relation | null;
   readonly key: number;
   readonly prepared: boolean;
+  /** Set by a client that sends it in the extended protocol without preparing it. */
+  isUnnamed?: boolean;
   /** Set by a pooler that prepares the statement again on this connection. */
   readonly isPreparedAgain?: true;
   /** Present if the statement may commit: COMMIT, or a possible write outside a block. */

@@ -15,6 +15,7 @@ import type { Profile } from '../profile-model.ts';
 import { findingsOf } from '../schema/issues.ts';
 import { profile as profileSchema } from '../schema/profile.ts';
 import type { Context } from './context.ts';
+import { COST_MODEL, FIRST_CALIBRATED, FIRST_FITTED } from './cost-model.ts';
 import { instanceSpeed } from './measured.ts';
 
 type ProfileFile = z.output<typeof profileSchema>;
@@ -53,7 +54,7 @@ export function resolveProfile(
     context.findings.warning('failed-calibration', path, why, { atKey: true });
   }
   const sessionFactor = context.file.workload.costs?.session_factor;
-  const own = costsOf(scaled(given.costs ?? {}, speed));
+  const own = costsOf(scaled(given.costs ?? {}, speed), defaultCostsFor(context, given));
   const measuredSpeed = () => instanceSpeed(context.file.measured?.instance);
   const costs = sessionFactor ? withSessionFactor(own, sessionFactor * measuredSpeed()) : own;
   return {
@@ -177,8 +178,15 @@ function loadOf(given: ProfileFile, speed: number): LoadCosts {
   };
 }
 
-function costsOf(given: CostsFile): CostProfile {
-  const usual = DEFAULT_COSTS;
+function defaultCostsFor({ file }: Context, { calibration, costs }: ProfileFile): CostProfile {
+  const fitted = file.workload.costs;
+  if (fitted?.overhead_factor !== undefined && fitted.cost_model !== COST_MODEL)
+    return FIRST_FITTED;
+  const isCalibrated = calibration !== undefined && costs?.planning_scale !== undefined;
+  return isCalibrated && calibration.cost_model !== COST_MODEL ? FIRST_CALIBRATED : DEFAULT_COSTS;
+}
+
+function costsOf(given: CostsFile, usual: CostProfile): CostProfile {
   const statement = (verb: MeasuredVerb): StatementCost => {
     const own = given.statements?.[verb];
     const { plan, execute } = usual.statements[verb];
@@ -196,6 +204,7 @@ function costsOf(given: CostsFile): CostProfile {
       commit: statement('commit'),
       rollback: statement('rollback'),
     },
+    planning: usual.planning,
     commit: given.commit ?? usual.commit,
     recheck: given.recheck ?? usual.recheck,
     fork: given.fork ?? usual.fork,

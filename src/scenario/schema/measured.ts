@@ -245,6 +245,10 @@ export const fittedCosts = section('costs', {
     'multiplies the CPU time of starting and ending a backend. If it is set, the times of the ' +
       "statements exclude a new session's reading of the catalogs; default none",
   ),
+  cost_model: optional(
+    count(1, 2),
+    "the revision of pgherd's default costs that `overhead_factor` multiplies; default 1",
+  ),
   warm_caches: optional(
     flag,
     'the times are those with warm CPU caches, so hosts default to the `eevdf` scheduler and to ' +

@@ -187,6 +187,10 @@ export const profile = section('a profile', {
       date: optional(text, 'the day of the measurement'),
       server_version: optional(text, 'the PostgreSQL version that was measured'),
       cores: optional(count(1, 4096), 'the CPU cores that the check simulated'),
+      cost_model: optional(
+        count(1, 2),
+        "the revision of pgherd's default costs that `planning_scale` refers to; default 1",
+      ),
       check_error: optional(
         notNegative,
         'the largest relative throughput error in the runs that were not fitted; 0.1 is 10%',

@@ -16,13 +16,22 @@ export interface PlanningShape {
   readonly elements: number;
   /** Sorts, aggregates, window functions and limits. */
   readonly steps: number;
+  /** Clauses such as FOR UPDATE. */
+  readonly rowLocks: number;
   /** Subqueries that are planned on their own. */
   readonly subqueries: number;
   /** Pairs of tables that a condition joins. */
   readonly joins: number;
   /** Sets of three or more tables for which the planner searches a join order. */
   readonly joinSets: number;
+  /** Joined columns with which an index begins. */
+  readonly joinedIndexes: number;
+  /** The columns of a new row, or those that an UPDATE sets, after `INCLUDED_COLUMNS`. */
+  readonly writtenColumns: number;
 }
+
+/** The outputs below a plain INSERT and UPDATE. Those of an UPDATE include the row's `ctid`. */
+const INCLUDED_COLUMNS: Readonly<Record<string, number>> = { Insert: 3, Update: 2 };
 
 const STEPS = ['Sort', 'Incremental Sort', 'Aggregate', 'WindowAgg', 'Limit'];
 
@@ -43,10 +52,19 @@ export function planningShapeOf(world: PlannedWorld, plan: PlanNode): PlanningSh
     conditions: afterFirst(conditions.length),
     elements: sum(lists.map(({ text }) => elementsOf(text)?.length ?? 0)),
     steps: nodes.filter((node) => STEPS.includes(node['Node Type'])).length,
+    rowLocks: nodes.filter((node) => node['Node Type'] === 'LockRows').length,
     subqueries: nodes.filter((node) => node['Subplan Name'] || isSubqueryScan(node)).length,
     joins: sum(searches.map(({ joins }) => joins)),
     joinSets: sum(searches.map(({ joinSets }) => joinSets)),
+    joinedIndexes: sum(searches.map(({ joinedIndexes }) => joinedIndexes)),
+    writtenColumns: sum(nodes.map(writtenColumnsOf)),
   };
+}
+
+function writtenColumnsOf(node: PlanNode): number {
+  const included = INCLUDED_COLUMNS[node.Operation ?? ''];
+  if (included === undefined) return 0;
+  return Math.max(0, (childrenOf(node)[0]?.Output?.length ?? 0) - included);
 }
 
 /** Returns one entry for each table that the statement names, subqueries included. */
@@ -106,18 +124,30 @@ function outermostJoins(plan: PlanNode): PlanNode[] {
 function joinSearchOf(
   world: PlannedWorld,
   top: PlanNode,
-): Pick<PlanningShape, 'joins' | 'joinSets'> {
+): Pick<PlanningShape, 'joins' | 'joinSets' | 'joinedIndexes'> {
   const nodes = inputsOf(top);
   const scans = nodes.filter((node) => node.Alias !== undefined);
   const tables = new Map(scans.map((scan) => [scan.Alias!, aliasOf(world, scan)]));
   const neighbors = new Map([...tables.values()].map((name) => [name, new Set<string>()]));
+  const indexed = new Set<string>();
   for (const condition of nodes.flatMap(conditionTexts).flatMap((text) => conditionsOf(text))) {
-    const named = [condition.alias ?? '', ...columnsIn(condition.text).map(([alias]) => alias)];
-    const known = named.map((alias) => tables.get(alias) ?? alias).filter((t) => neighbors.has(t));
+    const named = [
+      [condition.alias ?? '', condition.column],
+      ...columnsIn(condition.text),
+    ] as const;
+    const known = named
+      .map(([alias]) => tables.get(alias) ?? alias)
+      .filter((t) => neighbors.has(t));
     const [one, other] = new Set(known);
     if (one === undefined || other === undefined) continue;
     neighbors.get(one)!.add(other);
     neighbors.get(other)!.add(one);
+    for (const [alias, column] of named) {
+      const scan = scans.find(({ Alias }) => Alias === alias);
+      const indexes = (scan && world.tableOf(scan)?.indexes) ?? [];
+      if (indexes.some(({ columns }) => columns[0]?.name === column))
+        indexed.add(`${alias}.${column}`);
+    }
   }
   const visited = new Set<string>();
   let joins = 0;
@@ -136,7 +166,7 @@ function joinSearchOf(
   };
   for (const table of neighbors.keys()) if (!visited.has(table)) visit(table);
   const most = (1 << (COLLAPSE_LIMIT - 1)) * Math.max(1, neighbors.size / COLLAPSE_LIMIT);
-  return { joins, joinSets: Math.min(most, sets - joins) };
+  return { joins, joinSets: Math.min(most, sets - joins), joinedIndexes: indexed.size };
 }
 
 function afterFirst(count: number): number {

@@ -6,26 +6,31 @@
  * The terms are fitted to 114 statements of one to eight tables on PostgreSQL 15.18: the least of
  * 75 planning times from EXPLAIN, and the least of 75 times of PREPARE. They are scaled by the
  * backend's CPU time in the simple protocol minus that in the prepared one, which was 27 us for a
- * lookup, 90 us for a join of two tables and 153 us for three. The reference host's lookup takes
- * 10 us. The README has the errors on other statements.
+ * lookup, 90 us for a join of two tables and 153 us for three. The README has the errors on other
+ * statements.
  *
- * Left out: joins that the planner removes, the statistics of joined columns, the rewriting of
- * views and policies, and the cost of particular functions and types.
+ * Left out: joins that the planner removes, the rewriting of views and policies, and the cost of
+ * particular functions and types.
  */
-import type { PlanningWork } from '../../postgres/executor/plan-cache.ts';
+import { DEFAULT_COSTS } from '../../postgres/costs.ts';
+import { type PlanningWork, timeOfWork } from '../../postgres/executor/plan-cache.ts';
 import type { PlanNode } from './plan.ts';
 import { type PlanningShape, planningShapeOf } from './planning-shape.ts';
 import type { PlannedStatement } from './statements.ts';
 import type { PlannedWorld } from './tables/planned-tables.ts';
 
-/** Nanoseconds on the reference host for each part of a statement. */
-const TERMS: Readonly<Record<keyof PlanningShape, PlanningWork>> = {
+type Times = Pick<PlanningWork, 'analysis' | 'planner'>;
+type Part = Exclude<keyof PlanningShape, keyof PlanningWork>;
+
+/** Nanoseconds for each part of a statement, before the host's `workFactor`. */
+const TERMS: Readonly<Record<Part, Times>> = {
   tables: { analysis: 1_270, planner: 2_950 },
   indexes: { analysis: 0, planner: 460 },
   columns: { analysis: 90, planner: 80 },
   conditions: { analysis: 590, planner: 610 },
   elements: { analysis: 30, planner: 110 },
   steps: { analysis: 470, planner: 1_730 },
+  rowLocks: { analysis: 1_000, planner: 3_500 },
   subqueries: { analysis: 150, planner: 1_250 },
   joins: { analysis: 300, planner: 17_300 },
   joinSets: { analysis: 0, planner: 1_990 },
@@ -40,25 +45,26 @@ export function planningWorkOf(
   plan: PlanNode,
   { tokens, open = 0 }: Pick<PlannedStatement, 'tokens' | 'open'>,
 ): PlanningWork {
-  const { analysis, planner } = workOf(planningShapeOf(world, plan));
+  const { joinedIndexes, writtenColumns, ...parts } = planningShapeOf(world, plan);
+  const { analysis, planner } = timesOf(parts);
   // The script's lexer splits `$1` in two.
   const further = Math.max(0, tokens.length - open - INCLUDED_TOKENS);
-  return { analysis: analysis + further * TOKEN, planner };
+  return { analysis: analysis + further * TOKEN, planner, joinedIndexes, writtenColumns };
 }
 
-/** The whole `PlanningWork` of a chain of a few joined tables that have one index each. */
+/** Returns the reference host's time for a chain of a few tables, each joined by its only index. */
 export function joinPlanningTime(tables: number): number {
   const joins = tables - 1;
   const joinSets = (joins * (joins - 1)) / 2;
-  const { analysis, planner } = workOf({ tables: joins, conditions: joins, joins, joinSets });
-  return analysis + planner;
+  const times = timesOf({ tables: joins, conditions: joins, joins, joinSets });
+  return timeOfWork({ joinedIndexes: joins, writtenColumns: 0, ...times }, DEFAULT_COSTS.planning);
 }
 
-function workOf(shape: Partial<PlanningShape>): PlanningWork {
+function timesOf(shape: Partial<Record<Part, number>>): Times {
   let analysis = 0;
   let planner = 0;
   for (const [part, count] of Object.entries(shape)) {
-    const term = TERMS[part as keyof PlanningShape];
+    const term = TERMS[part as Part];
     analysis += count * term.analysis;
     planner += count * term.planner;
   }

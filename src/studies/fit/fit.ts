@@ -7,6 +7,7 @@ import { tableValues } from '../../measure/tables/activity.ts';
 import type { WalCorrection } from '../../postgres/wal/usage.ts';
 import type { Measurements } from '../../scenario/measured-model.ts';
 import type { Machine } from '../../scenario/model.ts';
+import { COST_MODEL } from '../../scenario/resolve/cost-model.ts';
 import { instanceSpeed } from '../../scenario/resolve/measured.ts';
 import { writeDuration, writeRoughDuration, writeShare } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -288,6 +289,7 @@ function valuesOf(
         session_factor: factor(times?.sessionFactor ?? 1),
       }),
       measured_caches: true,
+      cost_model: COST_MODEL,
       ...(idleRefill !== null && { idle_refill: writeDuration(idleRefill) }),
       ...(machine.profile.hasOwnCosts && { with_profile: true }),
     },

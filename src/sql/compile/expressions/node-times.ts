@@ -2,6 +2,7 @@
  * The CPU time that a plan's nodes take to start and to compute their expressions, beyond the
  * costs in `postgres/costs.ts`. `operations.ts` describes the measurements.
  */
+import { FURTHER_ROWS } from '../../../postgres/costs.ts';
 import type { Computation } from '../../../postgres/executor/plan-cache.ts';
 import type { NodeTime } from '../../../postgres/plan/plan-work.ts';
 import { childrenOf, inputsOf, nodesOf, type PlanNode } from '../plan.ts';
@@ -18,7 +19,9 @@ const STARTUP: Readonly<Record<string, number>> = {
   Aggregate: 2_500,
   WindowAgg: 2_500,
 };
-const FURTHER_TABLE = 5_500;
+/** These two are fitted to the prepared statements of `bench/fidelity/protocols`. */
+const FURTHER_TABLE = 3_500;
+const OPENED_INDEX = 450;
 const AGGREGATE_STARTUP = 500;
 /** Projecting, describing and sending a column after the first. */
 const FURTHER_COLUMN = 300;
@@ -82,8 +85,20 @@ export function computationOf(world: PlannedWorld, root: PlanNode, share: number
     sum(nodes.map((node) => STARTUP[node['Node Type']] ?? 0)) +
     FURTHER_TABLE * Math.max(0, scans.length - 1) +
     FURTHER_COLUMN * Math.max(0, outputOf(root).length - 1) +
-    AGGREGATE_STARTUP * aggregates;
+    AGGREGATE_STARTUP * aggregates +
+    sum(nodes.map((node) => indexTime(world, node)));
   return { startup, examined: sum(main.map(({ examined }) => examined)), found: share * ofRow };
+}
+
+/**
+ * Returns the time that a write spends on its table's indexes (execIndexing.c). The base cost of an
+ * UPDATE includes one index, and that of an INSERT none. Left out: the entries of a non-HOT update.
+ */
+function indexTime(world: PlannedWorld, node: PlanNode): number {
+  if (node.Operation !== 'Insert' && node.Operation !== 'Update') return 0;
+  const indexes = world.tableOf(node)?.catalog.indexes.length ?? 0;
+  if (node.Operation === 'Insert') return indexes * (OPENED_INDEX + FURTHER_ROWS.entered);
+  return Math.max(0, indexes - 1) * OPENED_INDEX;
 }
 
 function sum(times: readonly number[]): number {

@@ -1,0 +1,54 @@
+/** Stored factors keep the default costs that they were measured against. */
+import { expect, test } from 'vitest';
+import { loadScenario, simulate } from '../../src/index.ts';
+import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
+
+function runOf(protocol: string, costs?: object, profile: object = {}) {
+  const { runs } = loadScenario(
+    JSON.stringify({
+      duration: '30ms',
+      warmup: '10ms',
+      hardware: { db: { cores: 1, profile } },
+      servers: { pg1: { hardware: 'db' } },
+      workload: { costs, clients: { app: { run: 'select-only', protocol } } },
+    }),
+  );
+  return runs[0];
+}
+
+const costsOf = (run) => run.scenario.hosts.get('pg1').machine.profile.costs;
+
+function cpuPerTransaction(protocol: string, costs?: object): number {
+  const { metrics } = simulate(runOf(protocol, costs));
+  return metrics['servers.pg1.cpu.utilization'] / metrics['throughput.tps'];
+}
+
+test('an unnamed statement costs more than a simple one, but not under a fit of release 0.7', () => {
+  const ratio = (costs?: object) =>
+    cpuPerTransaction('extended', costs) / cpuPerTransaction('simple', costs);
+  expect(ratio()).toBeGreaterThan(1.1);
+  expect(ratio({ overhead_factor: 1, cost_model: 2 })).toBeGreaterThan(1.1);
+  expect(ratio({ overhead_factor: 1 })).toBeCloseTo(1, 1);
+});
+
+test('a fit of release 0.7 keeps the planning times of that release', () => {
+  const plansOf = (costs: object) => {
+    const { select, update, insert } = costsOf(runOf('simple', costs)).statements;
+    return [select.plan, update.plan, insert.plan];
+  };
+  const { select, update, insert } = DEFAULT_COSTS.statements;
+  const today = [select.plan, update.plan, insert.plan];
+  expect(plansOf({ overhead_factor: 3 })).toEqual([10_000, 6_000, 6_000]);
+  expect(plansOf({ overhead_factor: 3, cost_model: 2 })).toEqual(today);
+  expect(plansOf({ row_factor: 3 })).toEqual(today);
+});
+
+test('a calibrated `planning_scale` is not multiplied by the later costs of joins', () => {
+  const joinsOf = (calibration?: object) => {
+    const profile = { calibration, costs: { planning_scale: 4 } };
+    return costsOf(runOf('simple', undefined, profile)).planning;
+  };
+  expect(joinsOf({ cores: 2 })).toMatchObject({ workFactor: 1, joinedIndex: 0 });
+  expect(joinsOf({ cores: 2, cost_model: 2 })).toEqual(DEFAULT_COSTS.planning);
+  expect(joinsOf()).toEqual(DEFAULT_COSTS.planning);
+});
