@@ -140,6 +140,20 @@ describe('asynchronous commits and crashes', () => {
     ]);
   });
 
+  it('blames each of two losses at one position on its own crash', () => {
+    const stage = new Stage();
+    const ledger = new Ledger(stage.observed);
+    stage.at(1).commit(0, 1000);
+    for (const second of [2, 5]) {
+      stage.at(second).insert(0, 1100);
+      stage.tell(0, 1100, second);
+      stage.at(second + 1).crash(0, 1000);
+      stage.at(second + 2).state(0, 'primary');
+    }
+    const crashes = ledger.report.losses.map(({ cause }) => cause.replace(/.* crashed /, ''));
+    expect(crashes).toEqual(['at 3 s', 'at 6 s']);
+  });
+
   it('keeps what the operating system had when only the process crashed', () => {
     const stage = new Stage();
     const ledger = new Ledger(stage.observed);

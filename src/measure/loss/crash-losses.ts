@@ -67,8 +67,8 @@ const CRASHED = SERVER_STATES.indexOf('crashed');
 export class CrashLosses {
   private readonly run: Observed;
   private readonly unflushed: readonly Unflushed[];
-  /** Keyed by branch index, then by LSN. */
-  private readonly lost = new Map<number, Map<Lsn, LostRecord>>();
+  /** Keyed by branch index, then by LSN. Each list is in the order of the crashes. */
+  private readonly lost = new Map<number, Map<Lsn, LostRecord[]>>();
 
   constructor(run: Observed) {
     this.run = run;
@@ -86,12 +86,12 @@ export class CrashLosses {
 
   /** The crash that lost a commit acknowledged at `acknowledgedAt`, or null. */
   crashOf(branch: number, lsn: Lsn, acknowledgedAt: Nanoseconds): Crash | null {
-    const record = this.lost.get(branch)?.get(lsn);
-    return record && acknowledgedAt < record.takenAt ? record.crash : null;
+    const records = this.lost.get(branch)?.get(lsn);
+    return records?.find(({ takenAt }) => acknowledgedAt < takenAt)?.crash ?? null;
   }
 
   private takePlace(at: Nanoseconds, branch: number, lsn: Lsn): void {
-    const record = this.lost.get(branch)?.get(lsn);
+    const record = this.lost.get(branch)?.get(lsn)?.at(-1);
     if (record && record.takenAt === NEVER) record.takenAt = at;
   }
 
@@ -109,6 +109,6 @@ export class CrashLosses {
       ofBranch = new Map();
       this.lost.set(branch, ofBranch);
     }
-    ofBranch.set(lsn, { crash, takenAt: NEVER });
+    ofBranch.set(lsn, [...(ofBranch.get(lsn) ?? []), { crash, takenAt: NEVER }]);
   }
 }
