@@ -17,8 +17,8 @@ const STEADY_ROUNDS = 8;
 const ZONES = { a: 'us-east-2', b: 'us-east-2', c: 'us-east-2' };
 /** The assumed server time per statement of a lone client; the rest of its latency is network. */
 const LONE_STATEMENT_US = 20;
-/** The assumed CPU time of a local pgbench per round trip. No source gives it. */
-const PGBENCH_US = 10;
+/** The CPU time of a local pgbench per round trip on the reference CPU (`../protocols`). */
+export const PGBENCH_US = 6;
 /** The oldest version of PostgreSQL that a scenario can have. */
 const OLDEST_VERSION = 13;
 

@@ -62,6 +62,12 @@ const AWS: Scores = {
   m9g: byPassMark(2465, GRAVITON4),
 };
 
+/**
+ * These sizes of c5 and c5d always have the Xeon 8275CL, while most of the scored ones have the
+ * older 8124M. The score is that of c5.24xlarge in the same data; c5d.metal has 1727.
+ */
+const LARGEST_C5 = { sizes: /^c5d?\.(12|24)xlarge$/, score: 1665 };
+
 /** AWS families without a score, and the scored family that has the same CPU. */
 const SAME_CPU: Readonly<Record<string, string>> = {
   x2g: 'r6g',
@@ -111,6 +117,7 @@ type Named = Pick<Instance, 'name' | 'provider' | 'sameCpuAs' | 'cpu'>;
 export function cpuSpeedOf({ name, provider, sameCpuAs, cpu }: Named): number | null {
   if (cpu) return cpu.score / REFERENCE_SCORE;
   if (sameCpuAs) return cpuSpeedOf(sameCpuAs);
+  if (LARGEST_C5.sizes.test(name)) return LARGEST_C5.score / REFERENCE_SCORE;
   const score =
     provider === 'gcp'
       ? GCP[instanceFamily({ name, provider })]

@@ -101,6 +101,8 @@ describe('family speeds', () => {
     expect(aws('r6g.large')).toBeLessThan(aws('r7g.large')!);
     expect(azure('E8ads_v5')).toBe(azure('D4as_v5'));
     expect(azure('E8ads_v5')).not.toBe(azure('E8ds_v5'));
+    // Amazon gives these sizes a newer CPU, with a higher clock.
+    expect(aws('c5d.24xlarge')).toBeGreaterThan(aws('c5.18xlarge')!);
     expect(aws('q1.large')).toBeNull();
   });
 });
