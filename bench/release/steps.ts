@@ -28,6 +28,7 @@ const FIDELITY = 'reports/fidelity.md';
 const [IMPORTED, PROGRAMS] = ['Imported applications', 'Real programs'];
 const [HUNTS, MISTAKES] = ['reports/hunts.md', 'Broken configurations'];
 const WORKLOADS = 'bench/fidelity/workloads';
+const CAPACITY = 'bench/fidelity/capacity';
 const SCENARIO_RECORDS = ['scenarios/run-times.json', 'scenarios/claims.jsonl'];
 
 /** Hashes the code of a program that simulates, and the query plans that the package ships. */
@@ -139,6 +140,15 @@ const FIDELITY_STEPS: readonly Step[] = [
       ...section(FIDELITY, PROGRAMS),
       ...files('bench/fidelity/programs/results'),
     }),
+  },
+  {
+    name: 'capacities',
+    command: npm('capacities'),
+    inputs: () => ({
+      ...withCommand([`${CAPACITY}/main.ts`], ['test/']),
+      ...files(`${CAPACITY}/measurements`),
+    }),
+    outputs: () => files('reports/capacity.md', `${CAPACITY}/results`),
   },
   {
     name: 'workloads',

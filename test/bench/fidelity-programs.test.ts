@@ -2,32 +2,9 @@ import { expect, test } from 'vitest';
 import { completedBy, openLoop } from '../../bench/fidelity/programs/load.ts';
 import { programsOptions } from '../../bench/fidelity/programs/options.ts';
 import type { Outcome, Result, Truth } from '../../bench/fidelity/programs/records.ts';
-import { transactionsOf } from '../../bench/fidelity/programs/replay.ts';
 import { withCpuUtilization } from '../../bench/fidelity/programs/sample.ts';
 import { programsSection } from '../../bench/fidelity/programs/section.ts';
 import { inParallel } from '../../bench/shared/in-parallel.ts';
-
-test('a replay keeps interleaved transactions apart, with their parameters and protocols', () => {
-  const line = (pid: number, what: string, detail?: string) =>
-    JSON.stringify({ pid, message: `duration: 0.012 ms  ${what}`, detail });
-  const log = [
-    JSON.stringify({ pid: 9, message: 'checkpoint starting: time' }),
-    line(1, 'statement: begin'),
-    line(2, 'bind <unnamed>: SELECT $1, $2', "Parameters: $1 = 'x', $2 = NULL"),
-    line(2, 'execute <unnamed>: SELECT $1, $2', "Parameters: $1 = 'it''s $2 = ''a''', $2 = NULL"),
-    line(1, 'execute touch: UPDATE t\nSET a = $1', "parameters: $1 = ''"),
-    line(2, 'statement: BEGIN'),
-    line(1, 'statement: commit'),
-  ];
-  expect(transactionsOf(`${log.join('\n')}\n`)).toEqual([
-    [{ text: 'SELECT $1, $2', values: ["it's $2 = 'a'", null] }],
-    [
-      { text: 'begin' },
-      { text: 'UPDATE t\nSET a = $1', values: [''], name: 'touch' },
-      { text: 'commit' },
-    ],
-  ]);
-});
 
 test('a load is bounded, and its failures end a measurement', async () => {
   const { promise, reject } = pending();
@@ -90,11 +67,10 @@ test('the section gives both verdicts, their reasons, and the errors of a blind 
       totals: { buffers: { server: 200, model: 180 }, walBytes: { server: 10, model: 15 } },
       overlap: 0.9,
     },
-    capacity: 600,
     readsPerRequest: 1,
     failures: [],
   };
-  const failed = { match: null, capacity: null, readsPerRequest: null, failures: ['it broke'] };
+  const failed = { match: null, readsPerRequest: null, failures: ['it broke'] };
   const result = (title: string, truth: Truth | null): Result => ({
     version: '1',
     commit: 'abc',
@@ -104,16 +80,10 @@ test('the section gives both verdicts, their reasons, and the errors of a blind 
     },
     outcomes: { 'with-log': fair, 'without-log': failed },
   });
-  const replays = [900, 400, 500].map((requestsPerSecond) => ({
-    requestsPerSecond,
-    cpuUtilization: 0.99,
-    failed: 0,
-  }));
-  const truth = { smallSharedBuffers: '8MB', readsPerRequest: 4, replays };
+  const truth = { smallSharedBuffers: '8MB', readsPerRequest: 4 };
   const section = programsSection([result('Shop', null), result('Wiki', truth)]);
   expect(section).toContain('| Shop | with | fair |  |  |  | -10% |  | +50% | 90% |');
   expect(section).toContain('0 good, 1 fair and 0 poor with a log, and 0 good, 0 fair and 1 poor');
   expect(section).toContain('(fair): too much WAL\n- Without the log (no verdict): it broke');
-  expect(section).toContain('| 500 | 600 (+20%) | no answer |');
   expect(section).toContain('| 4 | 1 (-75%) | no answer |');
 });

@@ -48,6 +48,7 @@ let base: typeof timed;
 let prediction: Awaited<ReturnType<typeof predict>>;
 
 beforeAll(async () => {
+  await createCluster(recipes, cluster);
   timed = await measureBase(recipes, cluster, 1);
   // The host's speed has decided how many rows the timed load added.
   rmSync(cluster, { recursive: true });

@@ -22,6 +22,7 @@ const checkout = new Checkout(CHECKOUT);
 const MEASURING = [
   /^fidelity .*--(imported|twin|programs)\b/,
   /^fidelity --workloads(?! --predict)/,
+  /^capacities .*--measure\b/,
   /^rehearse (?!report$)/,
   /^bench (.* )?(answer-time|queue)\b/,
   /^bench (--|$)/, // without a part, it runs all of them

@@ -6,9 +6,6 @@ import { startPgherd } from './command.ts';
 import type { Outcome, Sample } from './records.ts';
 import { SCENARIO } from './sample.ts';
 
-/** So loose that the capacity is the load at which the server saturates. */
-export const SLO = 'latency.p99 < 1s';
-
 /**
  * Works on a copy of the import in `imported`, where it leaves each command's output.
  * `smallSharedBuffers` is null unless the program is a blind test.
@@ -18,7 +15,7 @@ export async function predict(
   requestsPerSecond: Sample['requestsPerSecond'],
   smallSharedBuffers: string | null,
 ): Promise<Outcome> {
-  const nothing = { match: null, capacity: null, readsPerRequest: null };
+  const nothing = { match: null, readsPerRequest: null };
   const lastLine = (text: string) => text.trim().split('\n').at(-1);
   if (!existsSync(join(imported, SCENARIO))) {
     const message = lastLine(readFileSync(join(imported, 'import.txt'), 'utf8'));
@@ -46,12 +43,10 @@ export async function predict(
   };
   if (smallSharedBuffers === null) return { ...nothing, match, failures };
   const options = ['--base-only', '--jobs', '1', '--json', '-'];
-  const headroom = (await pgherd('capacity', '--slo', SLO, ...options))?.variants[0].headroom;
   const small = `postgresql.shared_buffers=${smallSharedBuffers}`;
   const run = (await pgherd('run', '--set', small, ...options))?.runs[0];
   return {
     match,
-    capacity: typeof headroom === 'number' ? headroom * requestsPerSecond : null,
     readsPerRequest: run ? readsPerSecond(run.metrics) / requestsPerSecond : null,
     failures,
   };

@@ -12,8 +12,12 @@ export interface Program {
   /** Requests per second. */
   readonly rate: number;
   readonly log: { readonly format: 'stderr' | 'csvlog' | 'jsonlog'; readonly sampleRate: number };
-  /** Set for a blind test, whose capacity and reads with this `shared_buffers` are measured too. */
+  /** Set for a blind test, whose reads with this `shared_buffers` are measured too. */
   readonly blind?: { readonly smallSharedBuffers: string };
+  /** Set if the program sends statements without a request, as a queue's workers do. */
+  readonly polls?: true;
+  /** Set if the program needs less CPU time than its server, and a `rate` of 0 means no limit. */
+  readonly canSaturate?: true;
   /** Lets the program create its tables, and fills them. */
   populate(site: Site): Promise<void>;
   /** Starts the program and its load. The site stops whatever it has launched. */

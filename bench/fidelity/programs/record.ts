@@ -16,7 +16,7 @@ import { programNames, readProgram } from './program.ts';
 import { IMPORTS, type Import, type Outcome, type Result, type Sample } from './records.ts';
 import { sampleProgram } from './sample.ts';
 import { programsSection } from './section.ts';
-import { measureTruth, recordForReplay } from './truth.ts';
+import { measureTruth } from './truth.ts';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 /** The entries of a program's folder from which its result follows without a server. */
@@ -68,7 +68,6 @@ async function installAll(names: readonly string[], log: Log): Promise<void> {
       log(`${name}: install`);
       await prepare(name, program);
     }
-    if (program.blind) await recordForReplay(name, program);
   }
 }
 

@@ -10,14 +10,6 @@ export type Import = (typeof IMPORTS)[number];
 export interface Truth {
   readonly smallSharedBuffers: string;
   readonly readsPerRequest: number;
-  readonly replays: readonly Replay[];
-}
-
-export interface Replay {
-  readonly requestsPerSecond: number;
-  readonly cpuUtilization: number;
-  /** The share of the transactions that failed, because the replay reordered them. */
-  readonly failed: number;
 }
 
 /** The program and its server while they were imported. */
@@ -43,8 +35,6 @@ export interface Outcome {
   readonly match:
     | (Pick<Match, 'verdict' | 'reasons' | 'overlap'> & { totals: Partial<Match['totals']> })
     | null;
-  /** In requests per second. */
-  readonly capacity: number | null;
   readonly readsPerRequest: number | null;
   /** The message of each command that gave no result. */
   readonly failures: readonly string[];

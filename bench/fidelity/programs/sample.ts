@@ -26,7 +26,12 @@ export interface Sampled {
 }
 
 /** Leaves the log in `folder`. The finishers leave a folder for each import beside it. */
-export function sampleProgram(name: string, program: Program, folder: string): Promise<Sampled> {
+export function sampleProgram(
+  name: string,
+  program: Program,
+  folder: string,
+  kinds: readonly Import[] = IMPORTS,
+): Promise<Sampled> {
   return withSite(name, logSettings(program.log), async (site) => {
     const load = await program.start(site, program.rate);
     const watcher = new pg.Client(site.server.url(APP));
@@ -34,7 +39,7 @@ export function sampleProgram(name: string, program: Program, folder: string): P
       await watcher.connect();
       await sleep(1000 * SECONDS.warmUp);
       const log = await takeLog(site.server, program.log, folder, () => sleep(1000 * SECONDS.log));
-      const imports = IMPORTS.map((which) => startImport(site, folder, which, log));
+      const imports = kinds.map((which) => startImport(site, folder, which, log));
       const measured = await watch(site, load, watcher, imports);
       const sample = {
         measuredOn: today(),
@@ -48,7 +53,7 @@ export function sampleProgram(name: string, program: Program, folder: string): P
         ...measured,
       };
       const finishers = imports.map(
-        (command, at) => () => finish(command, join(folder, IMPORTS[at]!), sample.cpuUtilization),
+        (command, at) => () => finish(command, join(folder, kinds[at]!), sample.cpuUtilization),
       );
       return { sample, finishers };
     } finally {

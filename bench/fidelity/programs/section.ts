@@ -1,13 +1,10 @@
 /** The part of reports/fidelity.md that covers the real programs. */
 
 import { percent, signedError, table } from '../markdown.ts';
-import { median } from '../statistics.ts';
 import { originText } from '../stored.ts';
 import { beforeCorrection } from '../twin/records.ts';
-import { SLO } from './predict.ts';
 import { IMPORTS, type Import, type Outcome, type Result, type Truth } from './records.ts';
 import { SECONDS } from './sample.ts';
-import { REPLAY } from './truth.ts';
 
 const HEADING = '## Real programs\n';
 
@@ -21,13 +18,6 @@ each import is fitted and verified. pgherd is given the cores, the memory and th
 The figures are the model's errors. Times are fitted, so buffers, rows and WAL are the evidence
 that the model does the server's work. All programs but a blind one were used to develop the import.
 The WAL column is before the fit's correction; the reasons for a verdict give the corrected volume.
-`;
-
-const BLIND_METHOD = `The program saturates its own core before the server's. So the real
-capacity comes from a replay: every statement of ${REPLAY.recordedSeconds} s of the load is sent
-again over ${REPLAY.sessions} connections, as fast as a copy of the server takes them.
-The first ${percent(REPLAY.warmUpShare)} warm the sessions up. pgherd's capacity is for
-\`${SLO}\`, which only a saturated server misses. The reads are measured under the program itself.
 `;
 
 const TOTALS = {
@@ -106,32 +96,18 @@ function programPart({ sample, outcomes, version, commit }: Result): string {
     `### ${sample.title}${sample.truth ? ': the blind test' : ''}\n`,
     `${sample.description}\n${facts}`,
     ...(remarks.length > 0 ? [remarks.join('')] : []),
-    ...(sample.truth ? [BLIND_METHOD, blindPart(sample.truth, outcomes)] : []),
+    ...(sample.truth ? [blindPart(sample.truth, outcomes)] : []),
   ].join('\n');
 }
 
 function blindPart(truth: Truth, outcomes: Result['outcomes']): string {
-  const { replays } = truth;
-  const row = (question: string, real: number, key: 'capacity' | 'readsPerRequest') => {
-    const shown = (value: number) => String(Number(value.toPrecision(3)));
-    const answer = (value: number | null) =>
-      value === null ? 'no answer' : `${shown(value)} (${signedError(value, real)})`;
-    return [question, shown(real), ...IMPORTS.map((which) => answer(outcomes[which][key]))];
-  };
-  const rates = replays.map(({ requestsPerSecond }) => requestsPerSecond);
-  const reads = `Pages read per request, with ${truth.smallSharedBuffers} of \`shared_buffers\``;
-  const answers = table(
-    ['Question', 'Real', 'With the log', 'Without it'],
-    [
-      row('Capacity, in requests per second', median(rates)!, 'capacity'),
-      row(reads, truth.readsPerRequest, 'readsPerRequest'),
-    ],
-  );
-  const busy = Math.min(...replays.map(({ cpuUtilization }) => cpuUtilization));
-  const failed = Math.max(...replays.map((each) => each.failed));
-  return (
-    `${answers}\nThe real capacity is the median of ${rates.map(Math.round).join(', ')}. ` +
-    `In each replay the server's core was\nat least ${percent(busy)} busy, and at most ` +
-    `${percent(failed)} of the transactions failed.\n`
-  );
+  const real = truth.readsPerRequest;
+  const shown = (value: number) => String(Number(value.toPrecision(3)));
+  const answers = IMPORTS.map((which) => {
+    const value = outcomes[which].readsPerRequest;
+    return value === null ? 'no answer' : `${shown(value)} (${signedError(value, real)})`;
+  });
+  const question = `Pages read per request, with ${truth.smallSharedBuffers} of \`shared_buffers\``;
+  const head = ['Question', 'Real', 'With the log', 'Without it'];
+  return table(head, [[question, shown(real), ...answers]]);
 }

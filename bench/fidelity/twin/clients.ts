@@ -12,8 +12,8 @@ const UNTIL_STOPPED_SECONDS = 86_400;
 const POLL_MS = 10;
 
 export interface Load {
-  /** Scripts per second; by default, today's. */
-  readonly rate?: number;
+  /** Scripts per second; by default, today's. Without a limit, the clients saturate the server. */
+  readonly rate?: number | 'unlimited';
   /** By default, the application's. */
   readonly protocol?: Application['protocol'];
   /** The port that the clients connect to; by default, the server's. */
@@ -64,8 +64,9 @@ export class Clients {
     const words = [
       // A paused process would otherwise outlive an interrupted harness.
       ...['--pdeathsig', 'KILL', 'taskset', '-c', CLIENT_CORE, join(server.binaries, 'pgbench')],
-      ...['-n', '-M', protocol, '-c', CONNECTIONS, '-R', rate, '-T', UNTIL_STOPPED_SECONDS],
-      ...['-L', application.p99LimitMs, `--random-seed=${++lastSeed}`],
+      ...['-n', '-M', protocol, '-c', CONNECTIONS, '-T', UNTIL_STOPPED_SECONDS],
+      ...(rate === 'unlimited' ? [] : ['-R', rate, '-L', application.p99LimitMs]),
+      `--random-seed=${++lastSeed}`,
       ...['-l', `--log-prefix=${prefix}`, ...files.flatMap((file) => ['-f', file])],
       `postgres://postgres@127.0.0.1:${port}/${DATABASE}`,
     ];

@@ -21,7 +21,7 @@ import {
 } from './records.ts';
 import { startRelay } from './relay.ts';
 import { type Change, measureRounds, type Servers } from './rounds.ts';
-import { CLIENT_CORE, createCluster, prewarm, startCopy, untracked, withCopy } from './server.ts';
+import { CLIENT_CORE, prewarm, startCopy, untracked, withCopy } from './server.ts';
 
 /**
  * The warm-up of new sessions, as a multiple of the measurement that follows. Until they have
@@ -39,13 +39,12 @@ function flushing(commitLevel: string): string {
   return `SELECT ${level}, pg_logical_emit_message(true, 'flush', '')`;
 }
 
-/** Measures today's load, and leaves the stopped cluster, with its counters, in `cluster`. */
+/** Measures today's load on `cluster`, and replaces it by the stopped server with its counters. */
 export async function measureBase(
   application: Application,
   cluster: string,
   seconds: number,
 ): Promise<Base> {
-  await createCluster(application, cluster);
   return withCopy(application, cluster, {}, async (server) => {
     const roundTripMs = loneLatency(server, 'SELECT 1');
     const commitMs = pacedLatency(server, flushing('on'));
@@ -150,7 +149,7 @@ export async function measureTruth(
 }
 
 /** Writing or deleting a copy of the cluster would otherwise delay the commits of a measurement. */
-function flushDisks(): void {
+export function flushDisks(): void {
   execFileSync('sync');
 }
 

@@ -23,6 +23,7 @@ import {
   writeRecord,
 } from './records.ts';
 import { comparison, twinSection } from './section.ts';
+import { createCluster } from './server.ts';
 
 /** The length of the measurement that is imported, as a multiple of the other measurements. */
 const BASE_LENGTH = 10;
@@ -107,6 +108,7 @@ async function runSteps(
   mkdirSync(folder, { recursive: true });
   if (steps.includes('base')) {
     log(`${application.name}: base\n`);
+    await createCluster(application, cluster);
     writeRecord(at('base.json'), await measureBase(application, cluster, BASE_LENGTH * seconds));
   }
   const base = readRecord<Base>(at('base.json'))!;

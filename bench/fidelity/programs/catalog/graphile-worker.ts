@@ -34,6 +34,7 @@ export const PROGRAM: Program = {
     'A request adds a job, some to serial queues, or postpones one by its key. Four workers run.',
   packages: { registry: 'npm', names: ['graphile-worker@0.16.6'] },
   rate: 50,
+  polls: true,
   log: { format: 'jsonlog', sampleRate: 0.5 },
   async populate(site) {
     await (await startRunner(site)).stop();

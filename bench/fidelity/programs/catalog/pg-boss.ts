@@ -30,6 +30,7 @@ export const PROGRAM: Program = {
     'sends a job. Four workers for each queue poll twice a second for batches of up to 20.',
   packages: { registry: 'npm', names: ['pg-boss@10.4.2'] },
   rate: 100,
+  polls: true,
   log: { format: 'csvlog', sampleRate: 0.5 },
   async populate(site) {
     const boss = await startBoss(site);

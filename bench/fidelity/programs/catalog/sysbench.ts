@@ -18,6 +18,7 @@ export const PROGRAM: Program = {
     'skewed keys. A request is a transaction of 18 statements.',
   packages: { registry: 'Debian', names: ['sysbench'] },
   rate: 80,
+  canSaturate: true,
   log: { format: 'stderr', sampleRate: 0.5 },
   async populate(site) {
     site.run(command(site, 'prepare'), environment(site));

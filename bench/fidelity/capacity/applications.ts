@@ -1,0 +1,62 @@
+/** The pgbench applications of `../twin`, which pgbench itself can saturate. */
+import { join } from 'node:path';
+import { type Application, applicationNames, readApplication } from '../twin/application.ts';
+import { Clients } from '../twin/clients.ts';
+import { observe } from '../twin/load.ts';
+import { flushDisks, measureBase } from '../twin/measure.ts';
+import { importCluster, knownFacts } from '../twin/predict.ts';
+import { createCluster, prewarm, withCopy } from '../twin/server.ts';
+import type { Saturation } from './records.ts';
+import { SATURATION_SECONDS, SCENARIO, type Workload } from './workload.ts';
+
+const SAMPLE_SECONDS = 20;
+
+export function applications(): Workload[] {
+  return applicationNames().map((name) => {
+    const application = readApplication(name);
+    return {
+      name,
+      prepare: (scratch) => createCluster(application, join(scratch, 'data')),
+      async cpuPerRequest(scratch, factor, seconds) {
+        const rate = factor * application.rate;
+        const seen = await run(application, join(scratch, 'data'), rate, seconds);
+        return seen.cpuUtilization / seen.requestsPerSecond;
+      },
+      async sample(scratch) {
+        const cluster = join(scratch, 'data');
+        const base = await measureBase(application, cluster, SAMPLE_SECONDS);
+        return {
+          title: `\`${name}\``,
+          isProgram: false,
+          requestsPerSecond: base.tps,
+          cpuUtilization: base.cpuUtilization,
+          facts: knownFacts(base),
+          saturate: () => run(application, cluster, 'unlimited', SATURATION_SECONDS.measured),
+          async finishImport(imported) {
+            await importCluster(application, cluster, base, join(imported, SCENARIO));
+          },
+        };
+      },
+    };
+  });
+}
+
+function run(
+  application: Application,
+  cluster: string,
+  rate: number | 'unlimited',
+  seconds: number,
+): Promise<Saturation> {
+  return withCopy(application, cluster, {}, async (server) => {
+    prewarm(server);
+    flushDisks();
+    const clients = new Clients(server, application, { rate });
+    try {
+      const warmUp = (seconds * SATURATION_SECONDS.warmUp) / SATURATION_SECONDS.measured;
+      const seen = await observe(server, application, clients, seconds, warmUp);
+      return { requestsPerSecond: seen.tps, cpuUtilization: seen.cpuUtilization, failed: 0 };
+    } finally {
+      await clients.stop();
+    }
+  });
+}

@@ -1,0 +1,2 @@
+-- name: select_lessons
+SELECT * FROM lessons WHERE id = $1;

@@ -1,0 +1,2 @@
+-- name: select_users
+SELECT id, email, name FROM users WHERE id = $1 LIMIT 1;

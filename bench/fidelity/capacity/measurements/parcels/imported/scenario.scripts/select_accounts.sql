@@ -1,0 +1,2 @@
+-- name: select_accounts
+SELECT balance FROM accounts WHERE merchant_id = $1;

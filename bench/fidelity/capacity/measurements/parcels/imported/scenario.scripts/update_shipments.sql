@@ -1,0 +1,8 @@
+BEGIN;
+-- name: select_shipments_2
+SELECT max(id) AS newest FROM shipments;
+-- name: update_shipments
+UPDATE shipments SET status = $1, scanned_at = now() WHERE id = $2;
+-- name: insert_scans
+INSERT INTO scans (shipment_id, depot_id, scanned_at) VALUES ($1, $2, now());
+COMMIT;

@@ -1,0 +1,84 @@
+/** Writes reports/capacity.md. */
+import { percent, signedError, table } from '../markdown.ts';
+import { AGREEMENT, agreedCapacity } from './agreement.ts';
+import { SLO } from './predict.ts';
+import { REPLAY } from './programs.ts';
+import { METHODS, type Result } from './records.ts';
+import { PAIRS } from './second-load.ts';
+import { SATURATION_SECONDS } from './workload.ts';
+
+const TOLERANCE = 0.25;
+
+const METHOD = `# Capacity of imported servers
+
+Written by \`npm run capacities\`. Each server has one core, and its load generator has another. The
+server is imported under a light open-loop load, with its CPU utilization. Fresh copies of it are
+then saturated, until ${AGREEMENT.runs} runs in a row agree within ${percent(AGREEMENT.factor - 1)}. The real capacity is their median, without
+a correction for the host's speed.
+
+- pgbench and sysbench run without a limit for ${SATURATION_SECONDS.measured} s, after a warm-up of ${SATURATION_SECONDS.warmUp} s.
+- Any other program would saturate its own core first. So the statements of ${REPLAY.recordedSeconds} s of its load are sent
+  again over ${REPLAY.sessions} connections, and the first ${percent(REPLAY.warmUpShare)} of them warm the sessions up.
+- The second load takes turns with the first, and its utilization follows from the median of ${PAIRS} pairs.
+- A program's import has a statement log. For a pgbench application, pgherd is given the number of
+  connections, a round trip and the time of a WAL flush instead.
+
+pgherd's capacity is for \`${SLO}\`, which only a saturated server misses. The rule of thumb
+divides the load by the CPU utilization. All these workloads have guided the import, so the test is
+not blind. Loads and capacities are in requests per second.
+`;
+
+const ruleOfThumb = ({ measurement }: Result): number =>
+  measurement.requestsPerSecond / measurement.cpuUtilization;
+const realOf = ({ measurement }: Result): number => agreedCapacity(measurement.saturations)!;
+
+export function capacityReport(results: readonly Result[]): string {
+  const head = ['Workload', 'Imported at', 'Second load', 'Saturated runs', 'CPU', 'Real'];
+  head.push(...METHODS.map((method) => `pgherd, ${method}`), 'Rule of thumb');
+  const scores = [
+    ...METHODS.map((method) =>
+      scoreOf(`With ${method}, pgherd`, results, ({ capacities }) => capacities[method]),
+    ),
+    scoreOf('The rule of thumb', results, ruleOfThumb),
+  ];
+  const distinct = (textOf: (result: Result) => string) =>
+    [...new Set(results.map(textOf))].join(', ');
+  const origin =
+    `Measured on ${distinct(({ measurement }) => measurement.measuredOn)}, and predicted by ` +
+    `${distinct(({ version, commit }) => `pgherd ${version} at commit ${commit}`)}.\n`;
+  return [METHOD, table(head, results.map(rowOf)), `${scores.join('\n')}\n`, origin].join('\n');
+}
+
+function rowOf(result: Result): string[] {
+  const { title, requestsPerSecond, cpuUtilization, secondLoad, saturations } = result.measurement;
+  const real = realOf(result);
+  const answer = (value: number | null) =>
+    value === null ? 'no answer' : `${Math.round(value)} (${signedError(value, real)})`;
+  const agreeing = saturations.slice(-AGREEMENT.runs);
+  return [
+    title,
+    `${Math.round(requestsPerSecond)}, ${percent(cpuUtilization)} CPU`,
+    `${secondLoad.factor}×, ${percent(secondLoad.cpuUtilization)} CPU`,
+    saturations.map((run) => Math.round(run.requestsPerSecond)).join(', '),
+    percent(Math.min(...agreeing.map((run) => run.cpuUtilization))),
+    String(Math.round(real)),
+    ...METHODS.map((method) => answer(result.capacities[method])),
+    answer(ruleOfThumb(result)),
+  ];
+}
+
+/** A missing answer counts as neither right nor too high. */
+function scoreOf(
+  method: string,
+  results: readonly Result[],
+  answerOf: (result: Result) => number | null,
+): string {
+  const errors = results.flatMap((result) => {
+    const answer = answerOf(result);
+    return answer === null ? [] : [answer / realOf(result) - 1];
+  });
+  const within = errors.filter((error) => Math.abs(error) <= TOLERANCE).length;
+  const tooHigh = errors.filter((error) => error > TOLERANCE).length;
+  const score = `within ${percent(TOLERANCE)} for ${within} of ${results.length} workloads`;
+  return `${method} is ${score}, and further above the real capacity for ${tooHigh}.`;
+}
