@@ -37,11 +37,10 @@ export interface ErrorRange {
 
 /**
  * The factors by which a real server may be slower and faster than a scenario that matches it
- * exactly, at a load other than the measured one. `faster` covers the capacities of the imported
- * applications (docs/accuracy.md), also when they are fitted without `idle_refill`. `slower` covers
- * them too, but not the blind test's import with a log, which predicted twice the real capacity.
+ * exactly, at a load other than the measured one. `faster` covers the CPU time that busy servers
+ * saved beyond a fit to one load (docs/accuracy.md). `slower` covers fits that assume a saving.
  */
-export const EXTRAPOLATION = { slower: 1.5, faster: 1.9 } as const;
+export const EXTRAPOLATION = { slower: 1.5, faster: 2.4 } as const;
 
 const { profile } = PUBLISHED_ERRORS;
 

@@ -113,7 +113,7 @@ describe('no code branches on the wording of a message', () => {
     'src/postgres/rows/budget.ts', // JavaScript engines and Postgres
     'src/import/log/', // Postgres
     'src/serve/real/installation.ts', // the log of a Postgres that did not start
-    'bench/fidelity/programs/replay.ts', // Postgres
+    'bench/fidelity/capacity/replay.ts', // Postgres
     'src/benchmark/errors/wording.ts', // pgbench, which prints no SQLSTATE
     'src/scenario/schema/issues.ts', // zod
     'src/cli/exports.ts', // V8

@@ -57,6 +57,15 @@ test.each([
   expect(out.includes('is higher, because')).toBe(reasons.length > 0);
 });
 
+test.each([
+  [[], true],
+  [['measured.second_load={factor: 2, cpu_utilization: 40%}'], false],
+  [[SAVING], false],
+])('with %j, a second load is asked for: %s', async (set, isAsked) => {
+  const { out, ruleOfThumb } = await capacity(set);
+  expect([ruleOfThumb.lacksSecondLoad, out.includes('second_load')]).toEqual([isAsked, isAsked]);
+});
+
 test('there is no rule without a measured utilization', async () => {
   const { out, ruleOfThumb } = await capacity(['measured.cpu_utilization=null']);
   expect([ruleOfThumb, out.includes('rule of thumb')]).toEqual([undefined, false]);

@@ -7,7 +7,7 @@ import { flushDisks, measureBase } from '../twin/measure.ts';
 import { importCluster, knownFacts } from '../twin/predict.ts';
 import { createCluster, prewarm, withCopy } from '../twin/server.ts';
 import type { Saturation } from './records.ts';
-import { SATURATION_SECONDS, SCENARIO, type Workload } from './workload.ts';
+import { SATURATION_SECONDS, SCENARIO, type Workload, warmUpFor } from './workload.ts';
 
 const SAMPLE_SECONDS = 20;
 
@@ -52,8 +52,7 @@ function run(
     flushDisks();
     const clients = new Clients(server, application, { rate });
     try {
-      const warmUp = (seconds * SATURATION_SECONDS.warmUp) / SATURATION_SECONDS.measured;
-      const seen = await observe(server, application, clients, seconds, warmUp);
+      const seen = await observe(server, application, clients, seconds, warmUpFor(seconds));
       return { requestsPerSecond: seen.tps, cpuUtilization: seen.cpuUtilization, failed: 0 };
     } finally {
       await clients.stop();

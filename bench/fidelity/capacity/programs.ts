@@ -15,7 +15,7 @@ import { cpuSeconds } from '../twin/cpu-time.ts';
 import { readRecord, writeRecord } from '../twin/records.ts';
 import type { Saturation } from './records.ts';
 import { replay, type Transaction, transactionsOf } from './replay.ts';
-import { SATURATION_SECONDS, type Workload } from './workload.ts';
+import { SATURATION_SECONDS, type Workload, warmUpFor } from './workload.ts';
 
 export const REPLAY = { recordedSeconds: 90, sessions: 10, warmUpShare: 0.25 };
 const [POLL_MS, MOST_POLLS] = [10, 500];
@@ -80,9 +80,7 @@ function run(name: string, program: Program, rate: number, seconds: number): Pro
       const at = performance.now() / 1000;
       return { at, requests: completedBy(load), cpu: cpuSeconds(site.server.pid) };
     };
-    const first = await readAfter(
-      (seconds * SATURATION_SECONDS.warmUp) / SATURATION_SECONDS.measured,
-    );
+    const first = await readAfter(warmUpFor(seconds));
     const last = await readAfter(seconds);
     await load.stop();
     const rateOf = (key: 'requests' | 'cpu') => (last[key] - first[key]) / (last.at - first.at);

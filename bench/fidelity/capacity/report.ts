@@ -9,17 +9,22 @@ import { SATURATION_SECONDS } from './workload.ts';
 
 const TOLERANCE = 0.25;
 
+const { warmUp, measured } = SATURATION_SECONDS;
+
 const METHOD = `# Capacity of imported servers
 
-Written by \`npm run capacities\`. Each server has one core, and its load generator has another. The
-server is imported under a light open-loop load, with its CPU utilization. Fresh copies of it are
-then saturated, until ${AGREEMENT.runs} runs in a row agree within ${percent(AGREEMENT.factor - 1)}. The real capacity is their median, without
-a correction for the host's speed.
+Written by \`npm run capacities\`. Each server has one core, and its load generator has
+another. The server is imported under a light open-loop load, with its CPU utilization. Fresh
+copies of it are then saturated, until ${AGREEMENT.runs} runs in a row agree within
+${percent(AGREEMENT.factor - 1)}. The real capacity is their median, without a correction for the
+host's speed.
 
-- pgbench and sysbench run without a limit for ${SATURATION_SECONDS.measured} s, after a warm-up of ${SATURATION_SECONDS.warmUp} s.
-- Any other program would saturate its own core first. So the statements of ${REPLAY.recordedSeconds} s of its load are sent
-  again over ${REPLAY.sessions} connections, and the first ${percent(REPLAY.warmUpShare)} of them warm the sessions up.
-- The second load takes turns with the first, and its utilization follows from the median of ${PAIRS} pairs.
+- pgbench and sysbench run without a limit for ${measured} s, after a warm-up of ${warmUp} s.
+- Any other program would saturate its own core first. So the statements of
+  ${REPLAY.recordedSeconds} s of its load are sent again over ${REPLAY.sessions} connections,
+  and the first ${percent(REPLAY.warmUpShare)} of them warm the sessions up.
+- The second load takes turns with the first. Its utilization follows from the median of
+  ${PAIRS} pairs. pgherd refuses one that is higher at the lower load.
 - A program's import has a statement log. For a pgbench application, pgherd is given the number of
   connections, a round trip and the time of a WAL flush instead.
 

@@ -5,6 +5,11 @@ import type { Measurement, Saturation } from './records.ts';
 export const SCENARIO = 'scenario.yaml';
 export const SATURATION_SECONDS = { warmUp: 3, measured: 10 };
 
+/** Returns the warm-up of a run of `seconds`, which has the same share as in a saturated run. */
+export function warmUpFor(seconds: number): number {
+  return (seconds * SATURATION_SECONDS.warmUp) / SATURATION_SECONDS.measured;
+}
+
 export interface Sampled
   extends Pick<
     Measurement,

@@ -17,6 +17,18 @@ const REASONS: Readonly<Record<HigherBecause, string>> = {
     'WAL flushes or a change to the scenario saves work',
 };
 
+const ONE_LOAD =
+  'The real capacity is probably higher, because a busy server needs less CPU time for each ' +
+  'transaction, and one load does not show how much less. Give the utilization at a second load ' +
+  'as measured.second_load, and run `pgherd fit`.';
+
+/** A saving matters only at the CPU's limit, and a model that lacks work errs the other way. */
+function isProbablyLow({ ruleOfThumb, capacity }: VariantCapacity): boolean {
+  if (!ruleOfThumb?.lacksSecondLoad || ruleOfThumb.higherBecause.includes('missing-work'))
+    return false;
+  return capacity?.bottleneck?.kind === 'cpu';
+}
+
 /** States the rule of thumb, and why any variant exceeds it. Empty if no variant has one. */
 export function ruleOfThumbNotes(
   variants: readonly VariantCapacity[],
@@ -37,5 +49,6 @@ export function ruleOfThumbNotes(
       `${tps(rule.measuredLoad)} divided by its utilization of ` +
       `${formatPercent(rule.cpuUtilization, 1)}.`,
     ...higher,
+    ...(variants.some(isProbablyLow) ? [ONE_LOAD] : []),
   ];
 }

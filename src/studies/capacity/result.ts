@@ -97,6 +97,8 @@ export interface RuleOfThumb {
   readonly cpuUtilization: number;
   /** Empty unless the capacity is above `load`. */
   readonly higherBecause: readonly HigherBecause[];
+  /** The scenario was fitted to one load, and its busy server saves no CPU time. */
+  readonly lacksSecondLoad: boolean;
 }
 
 export interface VariantCapacity extends Assumed, Readonly<Warned>, Readonly<Matched> {

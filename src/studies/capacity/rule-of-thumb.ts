@@ -1,7 +1,7 @@
 /** Compares the capacity of an import with its measured load divided by its CPU utilization. */
 import { read } from '../../measure/reading.ts';
 import type { Measured } from '../../scenario/measured-model.ts';
-import type { Scenario } from '../../scenario/model.ts';
+import type { Machine, Scenario } from '../../scenario/model.ts';
 import { instanceSpeed } from '../../scenario/resolve/measured.ts';
 import { firstPrimaryServer } from '../../scenario/resolve/servers.ts';
 import type { Judged } from './probe.ts';
@@ -26,7 +26,9 @@ export function ruleOfThumbField(
   const measuredLoad = Math.abs(counted / today.load - 1) > NOISE ? counted : today.load;
   const load = measuredLoad / cpuUtilization;
   const higherBecause = capacity && capacity.load > load ? reasonsOf(scenario, measured) : [];
-  return { ruleOfThumb: { load, measuredLoad, cpuUtilization, higherBecause } };
+  const lacksSecondLoad =
+    measured.match !== null && !measured.secondLoad && !hasSaving(primaryMachineOf(scenario));
+  return { ruleOfThumb: { load, measuredLoad, cpuUtilization, higherBecause, lacksSecondLoad } };
 }
 
 /**
@@ -41,16 +43,23 @@ function measuredLoadIn({ trial: { result } }: Judged, { statements }: Measured)
   return calls > 0 ? (rate * read(result.metrics).amount('latency.count')) / calls : null;
 }
 
+function primaryMachineOf({ hosts, servers }: Scenario): Machine {
+  return hosts.get(firstPrimaryServer(servers).host)!.machine;
+}
+
+function hasSaving({ profile: { processor } }: Machine): boolean {
+  return processor.idleRefill > 0 || Boolean(processor.idleWork);
+}
+
 function reasonsOf(scenario: Scenario, measured: Measured): HigherBecause[] {
-  const { cores, speed, profile } = scenario.hosts.get(
-    firstPrimaryServer(scenario.servers).host,
-  )!.machine;
-  const { idleRefill, idleWork } = profile.processor;
+  const machine = primaryMachineOf(scenario);
+  const { cores, speed } = machine;
+  const { idleRefill } = machine.profile.processor;
   const cpu = measured.match?.totals.cpuUtilization;
   const reasons: HigherBecause[] = [];
   if (cores * speed > (measured.cores ?? cores) * instanceSpeed(measured.instance?.name))
     reasons.push('hardware');
-  if (idleRefill > 0 || idleWork)
+  if (hasSaving(machine))
     reasons.push(idleRefill === measured.idleRefill ? 'measured-saving' : 'assumed-saving');
   if (!cpu) reasons.push('not-fitted');
   else if (cpu.model < WHOLE_WORK * cpu.server) reasons.push('missing-work');
