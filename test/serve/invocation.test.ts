@@ -23,6 +23,7 @@ test.each([
   "password='hunter2'",
   'password = hunter2',
   'password= hunter2',
+  "password='hunter2\\'",
   'password="a \\" hunter2"',
 ])('%s is hidden', (given) => {
   expect(repeat(`send ${given}`)).not.toContain('hunter2');

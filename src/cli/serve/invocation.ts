@@ -5,7 +5,7 @@ import { commandLine, pathArgument } from '../commands/replay.ts';
 import type { ServeCommandOptions } from '../commands/serve.ts';
 
 const SECRET =
-  /\w+:\/\/[^\s/]*@|password\s*=\s*(?:'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|[^\s&'"]+)/gi;
+  /\w+:\/\/[^\s/]*@|password\s*=\s*(?:'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|['"]?[^\s&'"]+)/gi;
 
 export interface Invocation extends ServeCommandOptions {
   /** The scenario or the design. */
