@@ -61,14 +61,14 @@ test('intervals cover the arrival rate and the latency of a long run', () => {
   const long = run([...busy, 'duration=100s'], { seed: 99 }).metrics;
   const exact: Record<string, number | null> = { ...long, 'throughput.tps': 1000 };
   const slo = 'slo=[throughput.tps > 1, latency.mean < 1s, latency.p95 < 1s]';
-  const intervals = Array.from({ length: 12 }, (_, seed) =>
+  const intervals = Array.from({ length: 60 }, (_, seed) =>
     run([...busy, slo], { seed, precision: 0.1 }),
   ).flatMap(({ precision }) => precision!.intervals);
   const covering = intervals.filter(
     ({ metric, low, high }) => low! <= exact[metric]! && exact[metric]! <= high!,
   );
-  expect(intervals).toHaveLength(36);
-  expect(covering.length).toBeGreaterThanOrEqual(30); // 34.2 less three standard deviations
+  expect(intervals).toHaveLength(180);
+  expect(covering.length).toBeGreaterThanOrEqual(163); // 171 less three standard deviations
 });
 
 test('a gauge gets intervals, and measuring it twice changes no metric', () => {

@@ -129,8 +129,9 @@ describe('an estimate', () => {
     const options = { designs: ['rds-multi-az'] };
     const [{ curves }] = (await estimate(WEB, { ...options, scaling: true })).scaling;
     const [byMachine, byReplicas] = curves;
+    // A curve that only outlasts the machines starts to win after their last load, not at it.
     const { load, monthly, count } = byReplicas.points.find(
-      (p) => p.load >= byReplicas.cheaperFrom,
+      (p) => p.load >= byReplicas.cheaperFrom && p.load !== byMachine.points.at(-1).load,
     );
     const billWith = async (replicas) =>
       (await estimate({ ...WEB, load }, { ...options, replicas })).designs[0].figures.monthly;

@@ -89,7 +89,7 @@ servers: {pg1: {hardware: box}}
 workload:
   pgbench: {scale: 1}
   transactions: {read: {builtin: select-only}}
-  clients: {app: {count: 40, run: read, connect: pg1}}
+  clients: {app: {count: 34, run: read, connect: pg1}}
 `),
     );
     const ratio = (name: string) => metric(spread!, name) / metric(even!, name);
