@@ -87,6 +87,7 @@ export class Flusher extends CacheWorker {
       ...statement,
       commit: new CommitRecord(),
       session: FLUSHER_SESSION,
+      isUnnamed: !statement.prepared,
     }));
     const batch = batchOf([statements]);
     this.cache.counts.sentStatements += statements.length;

@@ -32,6 +32,8 @@ export interface PlanningCosts {
   /** Reading both ends of a joined column's index (selfuncs.c: get_actual_variable_range). */
   readonly joinedIndex: Nanoseconds;
   readonly writtenColumn: Nanoseconds;
+  /** A clause such as FOR UPDATE. */
+  readonly rowLock: Nanoseconds;
   /**
    * An unnamed statement of the extended protocol has more messages, and its trees are copied into
    * the plan cache. That takes a fixed time, and a share of its further planning.
@@ -145,6 +147,7 @@ export const DEFAULT_COSTS: CostProfile = {
     workFactor: 1.55,
     joinedIndex: 10 * MICROSECOND,
     writtenColumn: 1 * MICROSECOND,
+    rowLock: 7 * MICROSECOND,
     unnamed: 5 * MICROSECOND,
     unnamedShare: 0.15,
   },

@@ -1,6 +1,6 @@
 /** Says where the CPU costs of a result come from, and how accurate such results were. */
 
-import { instanceFamily } from '../hardware/presets/cpu-speeds.ts';
+import { cpuSpeedOf, instanceFamily } from '../hardware/presets/cpu-speeds.ts';
 import {
   type ErrorRange,
   fittedRange,
@@ -91,7 +91,8 @@ export function cpuRelation(
   { instance: today }: Measured,
 ): 'same' | 'other' | 'unknown' {
   if (today === null) return instance === null ? 'same' : 'unknown';
-  return instance && instanceFamily(instance) === instanceFamily(today) ? 'same' : 'other';
+  const isSameFamily = instance !== null && instanceFamily(instance) === instanceFamily(today);
+  return isSameFamily && cpuSpeedOf(instance) === cpuSpeedOf(today) ? 'same' : 'other';
 }
 
 /** Returns null without a profile, or on many cores, whose contention a profile omits. */

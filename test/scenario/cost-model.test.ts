@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { loadScenario, simulate } from '../../src/index.ts';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 
+const FITTED = { overhead_factor: 1, measured_caches: true };
+
 function runOf(protocol: string, costs?: object, profile: object = {}) {
   const { runs } = loadScenario(
     JSON.stringify({
@@ -23,12 +25,12 @@ function cpuPerTransaction(protocol: string, costs?: object): number {
   return metrics['servers.pg1.cpu.utilization'] / metrics['throughput.tps'];
 }
 
-test('an unnamed statement costs more than a simple one, but not under a fit of release 0.7', () => {
+test('an unnamed statement costs more than a simple one, except in a fit of release 0.7', () => {
   const ratio = (costs?: object) =>
     cpuPerTransaction('extended', costs) / cpuPerTransaction('simple', costs);
   expect(ratio()).toBeGreaterThan(1.1);
-  expect(ratio({ overhead_factor: 1, cost_model: 2 })).toBeGreaterThan(1.1);
-  expect(ratio({ overhead_factor: 1 })).toBeCloseTo(1, 1);
+  expect(ratio({ ...FITTED, cost_model: 2 })).toBeGreaterThan(1.1);
+  expect(ratio(FITTED)).toBeCloseTo(1, 1);
 });
 
 test('a fit of release 0.7 keeps the planning times of that release', () => {
@@ -38,9 +40,9 @@ test('a fit of release 0.7 keeps the planning times of that release', () => {
   };
   const { select, update, insert } = DEFAULT_COSTS.statements;
   const today = [select.plan, update.plan, insert.plan];
-  expect(plansOf({ overhead_factor: 3 })).toEqual([10_000, 6_000, 6_000]);
-  expect(plansOf({ overhead_factor: 3, cost_model: 2 })).toEqual(today);
-  expect(plansOf({ row_factor: 3 })).toEqual(today);
+  expect(plansOf(FITTED)).toEqual([10_000, 6_000, 6_000]);
+  expect(plansOf({ ...FITTED, cost_model: 2 })).toEqual(today);
+  expect(plansOf({ overhead_factor: 3 })).toEqual(today);
 });
 
 test('a calibrated `planning_scale` is not multiplied by the later costs of joins', () => {
@@ -51,4 +53,9 @@ test('a calibrated `planning_scale` is not multiplied by the later costs of join
   expect(joinsOf({ cores: 2 })).toMatchObject({ workFactor: 1, joinedIndex: 0 });
   expect(joinsOf({ cores: 2, cost_model: 2 })).toEqual(DEFAULT_COSTS.planning);
   expect(joinsOf()).toEqual(DEFAULT_COSTS.planning);
+});
+
+test('a fit of release 0.7 pays for no term that it lacked', () => {
+  const { workFactor, ...later } = costsOf(runOf('extended', FITTED)).planning;
+  expect([workFactor, new Set(Object.values(later))]).toEqual([1, new Set([0])]);
 });

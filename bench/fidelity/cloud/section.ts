@@ -1,5 +1,4 @@
 /** The part of reports/fidelity.md that covers the published cloud results. */
-
 import { LIMITS } from '../../../src/measure/utilization/limit.ts';
 import { percent, table } from '../markdown.ts';
 import { groupBy } from '../statistics.ts';
@@ -20,7 +19,8 @@ The sources omit parts of their set-ups, so every replay assumes the following:
 
 - The round-trip time is a lone client's published latency per statement, less 20 µs. Runs without
   such a figure or a measured round trip use the default.
-- A local pgbench uses ${PGBENCH_US} µs of the reference CPU per round trip. A remote client is never the limit.
+- A local pgbench uses ${PGBENCH_US} µs of the reference CPU per round trip.
+  A remote client is never the limit.
 - Connections are open at the start. A run covers about 50,000 statements, not the source's minutes,
   and starts with no full-page images due. Runs in which write-back matters start in the steady
   state instead.

@@ -34,8 +34,8 @@ const SETTINGS = {
 };
 
 /** The backend reads its own CPU time, so connecting and the warm-up are not counted. */
-const MARK = `INSERT INTO marks
-  VALUES (split_part(pg_read_file('/proc/self/schedstat', 0, 99), ' ', 1)::bigint, clock_timestamp());`;
+const MARK = `INSERT INTO marks VALUES
+  (split_part(pg_read_file('/proc/self/schedstat', 0, 99), ' ', 1)::bigint, clock_timestamp());`;
 const TAKE_MARKS = `WITH taken AS (DELETE FROM marks RETURNING *)
   SELECT (max(cpu) - min(cpu)) / 1e3, 1e6 * extract(epoch FROM max(at) - min(at)) FROM taken`;
 
@@ -48,7 +48,8 @@ interface Run {
 function time(server: RealPostgres, run: Run, executions: number): Timing {
   const warmUp = Math.ceil(executions / 2);
   const last = warmUp + executions;
-  const marking = `\\set done :done + 1\n\\if :done = ${warmUp} or :done = ${last}\n${MARK}\n\\endif`;
+  const isDue = `:done = ${warmUp} or :done = ${last}`;
+  const marking = `\\set done :done + 1\n\\if ${isDue}\n${MARK}\n\\endif`;
   const file = server.file('script.sql', `${run.script}${marking}\n`);
   const host = run.placement === 'same-core-tcp' ? '127.0.0.1' : tmpdir();
   const target = ['-h', host, '-p', String(server.port), '-U', 'postgres', DATABASE];

@@ -28,8 +28,9 @@ export interface PlanningWork {
   readonly planner: Nanoseconds;
   /** The joined columns with which an index begins. */
   readonly joinedIndexes: number;
-  /** The columns that it writes, beyond those of the plain INSERT or UPDATE. */
+  /** The written columns beyond those of a plain INSERT or UPDATE. */
   readonly writtenColumns: number;
+  readonly rowLocks: number;
 }
 
 /** The executor's CPU time on the reference host beyond that of a lookup by key. */
@@ -104,8 +105,9 @@ export function plannerCost({ planning, prepared }: Statement, costs: Costs): Na
   return Math.round(plannerTime(planning.source.work, costs.planning) * costs.planningScale);
 }
 
-function plannerTime({ planner, joinedIndexes }: PlanningWork, costs: PlanningCosts): number {
-  return planner * costs.workFactor + joinedIndexes * costs.joinedIndex;
+function plannerTime(work: PlanningWork, costs: PlanningCosts): number {
+  const { planner, joinedIndexes, rowLocks } = work;
+  return planner * costs.workFactor + joinedIndexes * costs.joinedIndex + rowLocks * costs.rowLock;
 }
 
 export class PlanCache {

@@ -8,23 +8,26 @@ import { type CostProfile, DEFAULT_COSTS } from '../../postgres/costs.ts';
 /** The revision of today's default costs. A file that names none refers to the first. */
 export const COST_MODEL = 2;
 
+/** The terms that a calibration's `planning_scale` of the first revision already includes. */
+const FIRST_TERMS = { workFactor: 1, joinedIndex: 0, writtenColumn: 0, rowLock: 0 };
+
 const { statements, planning } = DEFAULT_COSTS;
-const FIRST_JOINS = { workFactor: 1, joinedIndex: 0 };
-
-/** The defaults for a profile whose `planning_scale` was calibrated against the first revision. */
-export const FIRST_CALIBRATED: CostProfile = {
-  ...DEFAULT_COSTS,
-  planning: { ...planning, ...FIRST_JOINS },
+const FIRST_STATEMENTS: CostProfile['statements'] = {
+  ...statements,
+  select: { ...statements.select, plan: 10 * MICROSECOND },
+  update: { ...statements.update, plan: 6 * MICROSECOND },
+  insert: { ...statements.insert, plan: 6 * MICROSECOND },
 };
 
-/** The defaults for a scenario that was fitted against the first revision. */
-export const FIRST_FITTED: CostProfile = {
-  ...DEFAULT_COSTS,
-  statements: {
-    ...statements,
-    select: { ...statements.select, plan: 10 * MICROSECOND },
-    update: { ...statements.update, plan: 6 * MICROSECOND },
-    insert: { ...statements.insert, plan: 6 * MICROSECOND },
-  },
-  planning: { ...FIRST_JOINS, writtenColumn: 0, unnamed: 0, unnamedShare: 0 },
-};
+/** Each revision is null if the scenario has no such fit, or no calibrated `planning_scale`. */
+export function defaultCostsFor(fitted: number | null, calibrated: number | null): CostProfile {
+  return {
+    ...DEFAULT_COSTS,
+    ...(fitted === 1 && { statements: FIRST_STATEMENTS }),
+    planning: {
+      ...planning,
+      ...((calibrated ?? fitted) === 1 && FIRST_TERMS),
+      ...(fitted === 1 && { unnamed: 0, unnamedShare: 0 }),
+    },
+  };
+}

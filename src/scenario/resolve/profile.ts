@@ -5,7 +5,7 @@ import { USUAL_INTERRUPTIONS, VIRTUAL_IDLE_WORK } from '../../hardware/cores/swi
 import type { DiskOptions } from '../../hardware/presets/index.ts';
 import { formatPercent } from '../../kernel/format.ts';
 import { LARGEST_CHECK_ERROR } from '../../measure/error-ranges.ts';
-import { type CostProfile, DEFAULT_COSTS, type StatementCost } from '../../postgres/costs.ts';
+import type { CostProfile, StatementCost } from '../../postgres/costs.ts';
 import { DEFAULT_LOAD, type LoadCosts } from '../../postgres/load-costs.ts';
 import type { MeasuredVerb } from '../../postgres/protocol/statement.ts';
 import { lineStartsOf, position } from '../document/document.ts';
@@ -15,7 +15,7 @@ import type { Profile } from '../profile-model.ts';
 import { findingsOf } from '../schema/issues.ts';
 import { profile as profileSchema } from '../schema/profile.ts';
 import type { Context } from './context.ts';
-import { COST_MODEL, FIRST_CALIBRATED, FIRST_FITTED } from './cost-model.ts';
+import { defaultCostsFor } from './cost-model.ts';
 import { instanceSpeed } from './measured.ts';
 
 type ProfileFile = z.output<typeof profileSchema>;
@@ -54,7 +54,7 @@ export function resolveProfile(
     context.findings.warning('failed-calibration', path, why, { atKey: true });
   }
   const sessionFactor = context.file.workload.costs?.session_factor;
-  const own = costsOf(scaled(given.costs ?? {}, speed), defaultCostsFor(context, given));
+  const own = costsOf(scaled(given.costs ?? {}, speed), usualCosts(context, given));
   const measuredSpeed = () => instanceSpeed(context.file.measured?.instance);
   const costs = sessionFactor ? withSessionFactor(own, sessionFactor * measuredSpeed()) : own;
   return {
@@ -178,12 +178,15 @@ function loadOf(given: ProfileFile, speed: number): LoadCosts {
   };
 }
 
-function defaultCostsFor({ file }: Context, { calibration, costs }: ProfileFile): CostProfile {
-  const fitted = file.workload.costs;
-  if (fitted?.overhead_factor !== undefined && fitted.cost_model !== COST_MODEL)
-    return FIRST_FITTED;
-  const isCalibrated = calibration !== undefined && costs?.planning_scale !== undefined;
-  return isCalibrated && calibration.cost_model !== COST_MODEL ? FIRST_CALIBRATED : DEFAULT_COSTS;
+function usualCosts({ file }: Context, { calibration, costs }: ProfileFile): CostProfile {
+  const factors = file.workload.costs;
+  // Factors that a user has written by hand refer to today's defaults.
+  const isFitted = factors && (file.measured || factors.warm_caches || factors.measured_caches);
+  const isCalibrated = calibration && costs?.planning_scale !== undefined;
+  return defaultCostsFor(
+    isFitted && factors.overhead_factor !== undefined ? (factors.cost_model ?? 1) : null,
+    isCalibrated ? (calibration.cost_model ?? 1) : null,
+  );
 }
 
 function costsOf(given: CostsFile, usual: CostProfile): CostProfile {

@@ -247,7 +247,7 @@ export const fittedCosts = section('costs', {
   ),
   cost_model: optional(
     count(1, 2),
-    "the revision of pgherd's default costs that `overhead_factor` multiplies; default 1",
+    "the revision of pgherd's default costs that a fit's `overhead_factor` multiplies; default 1",
   ),
   warm_caches: optional(
     flag,

@@ -36,5 +36,7 @@ export function workerTask(statement: Statement, node: number, writes: boolean):
 
 /** Citus sends each task as query text, which the worker parses and plans. */
 function unprepared(statement: Statement): Statement {
-  return statement.prepared ? { ...statement, prepared: false } : statement;
+  return statement.prepared || statement.isUnnamed
+    ? { ...statement, prepared: false, isUnnamed: false }
+    : statement;
 }

@@ -6,8 +6,8 @@
  * The terms are fitted to 114 statements of one to eight tables on PostgreSQL 15.18: the least of
  * 75 planning times from EXPLAIN, and the least of 75 times of PREPARE. They are scaled by the
  * backend's CPU time in the simple protocol minus that in the prepared one, which was 27 us for a
- * lookup, 90 us for a join of two tables and 153 us for three. The README has the errors on other
- * statements.
+ * lookup, 90 us for a join of two tables and 153 us for three. `PlanningCosts` brings them to the
+ * reference host, and `bench/fidelity/protocols` has the errors on other statements.
  *
  * Left out: joins that the planner removes, the rewriting of views and policies, and the cost of
  * particular functions and types.
@@ -30,7 +30,6 @@ const TERMS: Readonly<Record<Part, Times>> = {
   conditions: { analysis: 590, planner: 610 },
   elements: { analysis: 30, planner: 110 },
   steps: { analysis: 470, planner: 1_730 },
-  rowLocks: { analysis: 1_000, planner: 3_500 },
   subqueries: { analysis: 150, planner: 1_250 },
   joins: { analysis: 300, planner: 17_300 },
   joinSets: { analysis: 0, planner: 1_990 },
@@ -45,11 +44,11 @@ export function planningWorkOf(
   plan: PlanNode,
   { tokens, open = 0 }: Pick<PlannedStatement, 'tokens' | 'open'>,
 ): PlanningWork {
-  const { joinedIndexes, writtenColumns, ...parts } = planningShapeOf(world, plan);
+  const { joinedIndexes, writtenColumns, rowLocks, ...parts } = planningShapeOf(world, plan);
   const { analysis, planner } = timesOf(parts);
   // The script's lexer splits `$1` in two.
   const further = Math.max(0, tokens.length - open - INCLUDED_TOKENS);
-  return { analysis: analysis + further * TOKEN, planner, joinedIndexes, writtenColumns };
+  return { analysis: analysis + further * TOKEN, planner, joinedIndexes, writtenColumns, rowLocks };
 }
 
 /** Returns the reference host's time for a chain of a few tables, each joined by its only index. */
@@ -57,7 +56,8 @@ export function joinPlanningTime(tables: number): number {
   const joins = tables - 1;
   const joinSets = (joins * (joins - 1)) / 2;
   const times = timesOf({ tables: joins, conditions: joins, joins, joinSets });
-  return timeOfWork({ joinedIndexes: joins, writtenColumns: 0, ...times }, DEFAULT_COSTS.planning);
+  const work = { joinedIndexes: joins, writtenColumns: 0, rowLocks: 0, ...times };
+  return timeOfWork(work, DEFAULT_COSTS.planning);
 }
 
 function timesOf(shape: Partial<Record<Part, number>>): Times {
