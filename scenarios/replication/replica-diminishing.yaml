@@ -38,7 +38,7 @@ workload:
     write: {builtin: simple-update}
   clients:
     readers: {zone: a, count: 300, run: read, connect: {hosts: replica, load_balance_hosts: random}}
-    writers: {zone: a, count: 40, rate: 2k/s, run: write, connect: main}
+    writers: {zone: a, count: 40, rate: 2k/s, run: write, protocol: prepared, connect: main}
 
 observe: [throughput.write > 1900]
 expect:

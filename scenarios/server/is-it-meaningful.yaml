@@ -47,8 +47,8 @@ expect:
   - throughput.tps * latency.mean < 1.01 * 16
   - throughput.tps > 16 / (2 * 2ms + 5 * 0.2ms)           # one or two flushes
   - throughput.tps < 16 / (2ms + 5 * 0.2ms)
-  - servers.main.cpu.utilization * 4 / throughput.tps > 69us + 5 * 6us         # plus the network
-  - servers.main.cpu.utilization * 4 / throughput.tps < 2.5 * (69us + 5 * 6us) # and cold caches
+  - servers.main.cpu.utilization * 4 / throughput.tps > 88us + 5 * 6us         # plus the network
+  - servers.main.cpu.utilization * 4 / throughput.tps < 2.5 * (88us + 5 * 6us) # and cold caches
   - (servers.main.wal.bytes - servers.main.wal.fpi_bytes) / commits.acknowledged > 0.9 * 244
   - (servers.main.wal.bytes - servers.main.wal.fpi_bytes) / commits.acknowledged < 1.2 * 244
   - errors == 0

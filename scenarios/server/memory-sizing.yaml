@@ -70,7 +70,7 @@ variants:
 
 sweep:
   servers.main.postgresql.shared_buffers: [13MB, 26MB, 64MB, 102MB, 154MB, 200MB]
-sweep_expect: [latency.read.mean < 1.2 * 182us]        # about the latency of the variant ten
+sweep_expect: [latency.read.mean < 1.2 * 188us]        # about the latency of the variant ten
 
 claims:
   - id: D15

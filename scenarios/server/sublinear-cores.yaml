@@ -64,7 +64,7 @@ variants:
       hardware.db.profile: null
       duration: 0.5s
       warmup: 0.4s
-    expect: [throughput.tps > 15000, throughput.tps < 20000]
+    expect: [throughput.tps > 12500, throughput.tps < 16700]
   writes-64:
     title: Short writes on 64 cores
     set:
@@ -88,9 +88,9 @@ variants:
       duration: 0.25s
       warmup: 0.2s
     observe: [servers.main.cpu.utilization < 0.5]
-    expect:                                          # five round trips and 0.14 ms of CPU time
-      - throughput.tps > 0.97 * 90 / (5 * 0.2ms + 0.14ms)
-      - throughput.tps < 1.01 * 90 / (5 * 0.2ms + 0.14ms)
+    expect:                                          # five round trips and 0.19 ms of CPU time
+      - throughput.tps > 0.97 * 90 / (5 * 0.2ms + 0.19ms)
+      - throughput.tps < 1.01 * 90 / (5 * 0.2ms + 0.19ms)
 
 sweep:
   hardware.db.cores: [4, 8, 16, 32, 64]

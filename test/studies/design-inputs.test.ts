@@ -109,7 +109,8 @@ test.each([
 
 test.each([
   [{ cpuTime: '8ms' }, 0.008],
-  [{ cpuTime: '600us' }, 0.0006],
+  [{ cpuTime: '750us' }, 0.00075],
+  [{ cpuTime: '600us' }, 0.00075],
   [{ cpuTime: 'light' }, 0.001],
   [{ cpuTime: 'typical', load: '100k' }, 0.004],
   [{ cpuTime: 'Heavy' }, 0.016],

@@ -13,7 +13,7 @@ export const lookups: WorkloadKind = {
   transaction: 'one statement on a record of 1 kB',
   load: 1000,
   reads: 0.95,
-  cpuSeconds: { read: 0.00005, write: 0.0001 },
+  cpuSeconds: { read: 0.00006, write: 0.00012 },
   longestSeconds: 0.005,
   bytesPerOwner: 1190,
   activeVariable: 'active_records',

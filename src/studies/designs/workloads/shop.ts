@@ -53,7 +53,7 @@ export const shop: WorkloadKind = {
   transaction: 'one to four short indexed statements',
   load: 1000,
   reads: 0.8,
-  cpuSeconds: { read: 0.00012, write: 0.00012 },
+  cpuSeconds: { read: 0.00016, write: 0.00016 },
   longestSeconds: 0.02,
   bytesPerOwner: 14_800,
   activeVariable: 'active_customers',
