@@ -210,7 +210,7 @@ export function applicationToday(
 }
 
 /** A time down to this share of the lowest is raised to it, since earlier releases accepted it. */
-const LEAST_SHARE = 0.75;
+const LEAST_SHARE = 0.6;
 
 function withCpuTime(application: Application, { cpuTime }: Inputs): Checked<Application> {
   if (cpuTime === undefined) return { ok: true, value: application };
