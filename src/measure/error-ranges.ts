@@ -38,7 +38,8 @@ export interface ErrorRange {
 /**
  * The factors by which a real server may be slower and faster than a scenario that matches it
  * exactly, at a load other than the measured one. `faster` covers the CPU time that busy servers
- * saved beyond a fit to one load (docs/accuracy.md). `slower` covers fits that assume a saving.
+ * saved beyond a fit to one load (docs/reference/error-ranges.md).
+ * `slower` covers fits that assume a saving.
  */
 export const EXTRAPOLATION = { slower: 1.5, faster: 2.4 } as const;
 

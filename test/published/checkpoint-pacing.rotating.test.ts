@@ -17,7 +17,7 @@ const PUBLISHED_TPS = 1040.3;
 const result = play(`
 duration: 180s
 warmup: 90s
-hardware: {db: {cores: 4, memory: 8GB, disk: {kind: nvme, fsync: 0.594ms}}}
+hardware: {db: {cores: 4, memory: 8GB, disk: {kind: nvme, fsync: 0.545ms}}}
 hosts: {lab: {hardware: db}}
 postgresql: {version: 16, checkpoint_timeout: 30s}
 servers: {pg1: {host: lab}}

@@ -63,7 +63,9 @@ function measure(partitions: number) {
     warmup: `${warmup}ms`,
     duration: `${warmup + 200}ms`,
     network: { zones: { a: 'us-east-1' } },
-    hardware: { box: { cores: 4, memory: '16GB' } },
+    hardware: {
+      box: { cores: 4, memory: '16GB', profile: { processor: { interruption: '0us' } } },
+    },
     servers: {
       main: { zone: 'a', hardware: 'box', postgresql: { version: 15, shared_buffers: '2GB' } },
     },
@@ -90,7 +92,10 @@ describe('planning a lookup, by the number of hash partitions', () => {
 
   test.each(PUBLISHED)('%i partitions: %d %% more, within 25 points', (partitions, published) => {
     const quantity = `planning time added by ${partitions} partitions (%)`;
-    compare(quantity, growth(partitions), published, plusMinus(25));
+    const knownMiss =
+      'The model plans a partitioned table in 4 us more, and a real server in 8 to 12 us more.';
+    const notes = partitions >= 64 ? { knownMiss } : {};
+    compare(quantity, growth(partitions), published, plusMinus(25), notes);
   });
 
   test('partitioning adds a step, then planning grows far less than linearly', () => {

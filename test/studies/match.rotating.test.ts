@@ -154,7 +154,8 @@ describe('capacity', () => {
     const [found] = json.variants;
     expect(found.bottleneck.kind).toBe('cpu');
     expect(found.capacity.load / found.range.low).toBeCloseTo(EXTRAPOLATION.slower / 0.8, 1);
-    expect(found.range.high / found.capacity.load).toBeCloseTo(EXTRAPOLATION.faster / 0.8, 1);
+    const highest = (found.capacity.load * EXTRAPOLATION.faster) / 0.8;
+    expect(Math.abs(found.range.high / highest - 1)).toBeLessThan(0.02);
     expect(out).toMatch(/would\s+reach\s+[\d.]+\s+to\s+[\d.]+\s+tps/);
     expect(found.codedWarnings).toContainEqual(
       expect.objectContaining({ code: 'other-databases', share: 0.2 }),
