@@ -1,6 +1,6 @@
 /** An import expects a busy server to save only the CPU time that was measured. */
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseDocument } from 'yaml';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from './harness.ts';
 
@@ -71,11 +71,55 @@ test('the utilization at a second load is reproduced, and the first one too', as
   }
 });
 
-test('the CPU is full where the straight line through both loads says', async () => {
-  const name = await imported('steep.yaml', false, '--cpu-at', '3x=16%');
+/** Expects the CPU to be full where the straight line through `CPU` and 16% at 3 times says. */
+async function expectFullOnLine(name) {
   const full = 1 + (1 - CPU) / ((0.16 - CPU) / (3 - 1));
   const { carried } = await runAt(name, 3 * full);
   expect(Math.abs(carried / full - 1), `${carried} against ${full}`).toBeLessThan(0.1);
+}
+
+test('the CPU is full where the straight line through both loads says', async () => {
+  await expectFullOnLine(await imported('steep.yaml', false, '--cpu-at', '3x=16%'));
+});
+
+/** Imports one load, and fits to a second one after an edit. Returns what `fit` prints. */
+async function fittedAgain(name, secondLoad, clients = {}) {
+  const document = parseDocument(work.read(await imported(name, false, '--no-fit')));
+  const { run, protocol } = document.toJS().workload.clients.app;
+  document.setIn(['measured', 'second_load'], secondLoad);
+  for (const [group, keys] of Object.entries(clients))
+    document.setIn(['workload', 'clients', group], { run, protocol, ...keys });
+  const { status, stdout, stderr } = await work.pgherd('fit', work.write(name, `${document}`));
+  expect(status, stderr).toBe(0);
+  return (stdout + stderr).replace(/\s+/g, ' ');
+}
+
+const STEEP = { factor: 3, cpu_utilization: '16%' };
+const TOO_HIGH = 'capacity may be too high';
+
+test('a small closed loop beside the load does not keep the fit from that line', async () => {
+  const out = await fittedAgain('closed.yaml', STEEP, { cron: { count: 1, think: '5s' } });
+  await expectFullOnLine('closed.yaml');
+  expect(out).not.toContain(TOO_HIGH);
+});
+
+test('the fit warns if max_connections keeps it from following the line', async () => {
+  const out = await fittedAgain('crowded.yaml', STEEP, { cron: { count: 20, think: '100s' } });
+  expect(out).toContain(TOO_HIGH);
+  // The slots allow four times the sessions, and the line has 20% there.
+  const reached = Number(/beyond ([\d.]+)% of the CPU/.exec(out)[1]) / 100;
+  expect(Math.abs(reached / (CPU + (3 * (0.16 - CPU)) / 2) - 1)).toBeLessThan(0.1);
+});
+
+test('a load whose cost stays the same draws no warning', async () => {
+  const out = await fittedAgain('even.yaml', { factor: 3, cpu_utilization: '22.5%' });
+  expect(out).not.toMatch(/too high|the model needs/);
+});
+
+test('the fit warns of a saving that is larger than the model can make', async () => {
+  const out = await fittedAgain('flat.yaml', { factor: 3, cpu_utilization: '8%' });
+  expect(out).toMatch(/the model needs \S+ of the CPU, but the server would need/);
+  expect(out).not.toContain(TOO_HIGH);
 });
 
 test.each([

@@ -30,7 +30,7 @@ const TOLERANCE = 0.1;
 const NEARLY_FULL = 0.9;
 /** A measured utilization within this factor of that one is matched itself. */
 const NEAR = 1.5;
-/** Cold caches make work at most four times as long (`idle-loss.ts`), which limits the saving. */
+/** The model's flattest line: cold caches make work at most four times as long (`idle-loss.ts`). */
 const LEAST_SLOPE = 1 / 4;
 
 /** Returns the `idle_refill` that the user has set; null if there is none, or a fit wrote it. */
@@ -59,20 +59,22 @@ export async function fitIdleRefill(
   // The share of the first load's CPU time that grows in proportion to the load.
   const second = secondLoad.factor;
   const atSecond = measuredRatio(trials.measured, cpuUtilization, secondLoad);
-  const slope = Math.max(LEAST_SLOPE, (atSecond * second - 1) / (second - 1));
-  const busy = Math.min(1 + (NEARLY_FULL / cpuUtilization - 1) / slope, trials.mostFactor);
-  const isLight = NEAR * Math.max(cpuUtilization, secondLoad.cpuUtilization) < NEARLY_FULL;
-  const isExtended = edited === null && slope < 1 && isLight && busy > Math.max(NEAR, second);
+  const slope = (atSecond * second - 1) / (second - 1);
+  const nearlyFull = 1 + (NEARLY_FULL / cpuUtilization - 1) / Math.max(slope, LEAST_SLOPE);
+  const busy = Math.min(nearlyFull, trials.mostFactor);
+  const busiest = Math.max(cpuUtilization, secondLoad.cpuUtilization);
+  const needsLine = edited === null && slope < 1 && isLight(busiest);
+  const isExtended = needsLine && busy > Math.max(NEAR, second);
   const factor = isExtended ? significant(busy, 3) : second;
 
-  const tried: { readonly time: Nanoseconds; readonly error: number }[] = [];
+  const tried: { time: Nanoseconds; error: number; utilization: number }[] = [];
   const savingOf = (ratio: number): number => 1 - (factor > 1 ? ratio : 1 / ratio);
   /** Returns how much less the model saves than the server. */
   const lackWith = async (time: Nanoseconds): Promise<number> => {
-    const { ratio, carried } = await costAt(factor, trials, await fitWith(time));
+    const { ratio, carried, utilization } = await costAt(factor, trials, await fitWith(time));
     // Too few sessions may hold the load back, but the saving that was measured still counts.
     const wanted = isExtended ? slope + (1 - slope) / Math.max(carried, second) : atSecond;
-    tried.push({ time, error: ratio / wanted - 1 });
+    tried.push({ time, error: ratio / wanted - 1, utilization });
     return savingOf(wanted) - savingOf(ratio);
   };
   const lacking = await lackWith(edited ?? 0);
@@ -84,7 +86,8 @@ export async function fitIdleRefill(
     }
   }
 
-  const { time, error } = tried.toSorted((a, b) => Math.abs(a.error) - Math.abs(b.error))[0]!;
+  const [best] = tried.toSorted((a, b) => Math.abs(a.error) - Math.abs(b.error));
+  const { time, error, utilization } = best!;
   const server = isExtended
     ? cpuUtilization * (1 + slope * (factor - 1))
     : secondLoad.cpuUtilization;
@@ -96,7 +99,21 @@ export async function fitIdleRefill(
         (second > 1 ? ', and import the busier one' : '')
       : 'delete workload.costs.idle_refill, and fit again');
   const warnings = Math.abs(error) > TOLERANCE ? [miss] : [];
+  if (needsLine && time > 0 && isLight(utilization)) warnings.push(stoppedAt(utilization));
   return { warnings, ...(edited === null && { idleRefill: time }) };
+}
+
+function isLight(utilization: number): boolean {
+  return NEAR * utilization < NEARLY_FULL;
+}
+
+function stoppedAt(utilization: number): string {
+  return (
+    `the fit could not load the model beyond ${formatPercent(utilization)} of the CPU, so the ` +
+    "saving at a higher load is a guess, and the capacity may be too high; raise the clients' " +
+    'count or max_connections if they limit the load, or give a busier period as ' +
+    'measured.second_load, and fit again'
+  );
 }
 
 /**
@@ -114,13 +131,13 @@ export function measuredRatio(measured: Measurements, first: number, second: Sec
 
 /**
  * Offers `factor` times the load. Returns the multiple of the measured load that was `carried`, and
- * the `ratio` of a call's CPU time to that at the measured load.
+ * the `ratio` of a call's CPU time to that at the measured load. `utilization` is the busier run's.
  */
 async function costAt(
   factor: number,
   trials: Trials,
   changes: Changes,
-): Promise<{ ratio: number; carried: number }> {
+): Promise<{ ratio: number; carried: number; utilization: number }> {
   const seed = trials.run.scenario.seed + 1;
   const first = await trials.load(changes, seed);
   const second = await trials.load(changes, seed, factor);
@@ -135,5 +152,7 @@ async function costAt(
   };
   const carried = workRate(second) / workRate(first);
   const ratio = second.busyCores / first.busyCores / carried;
-  return ratio > 0 && Number.isFinite(ratio) ? { ratio, carried } : { ratio: 1, carried: factor };
+  const utilization = Math.max(first.busyCores, second.busyCores) / first.cores;
+  const isKnown = ratio > 0 && Number.isFinite(ratio);
+  return isKnown ? { ratio, carried, utilization } : { ratio: 1, carried: factor, utilization };
 }

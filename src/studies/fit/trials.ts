@@ -30,6 +30,7 @@ import {
   troublesOf,
 } from './samples.ts';
 import { sessionCpuOf } from './sessions.ts';
+import { factorWithinSlots } from './slots.ts';
 
 /** A trial could not be derived from the scenario, or not be finished. */
 export class CannotCompare extends Error {
@@ -137,10 +138,9 @@ export class Trials {
     return result;
   }
 
-  /** The highest `factor` for `load`. A closed loop would need too many sessions for a high one. */
+  /** The highest `factor` for `load` that is affordable, and for which the sessions get slots. */
   get mostFactor(): number {
-    const addsSessions = Object.keys(scaleLoad(this.run, 2)).some((key) => key.endsWith('.count'));
-    return addsSessions ? 1 : LONGEST_CALL_WORK / 2 / this.workRate;
+    return Math.min(LONGEST_CALL_WORK / 2 / this.workRate, factorWithinSlots(this.run.scenario));
   }
 
   /** Runs the scenario at `factor` times its load, or as much of it as is affordable. */
