@@ -111,6 +111,21 @@ test('the fit warns if max_connections keeps it from following the line', async 
   expect(Math.abs(reached / (CPU + (3 * (0.16 - CPU)) / 2) - 1)).toBeLessThan(0.1);
 });
 
+test('work that was left out does not count as load that the fit could not reach', async () => {
+  const other = { query: 'SELECT f($1) FROM unknown_table', calls: 15_000, total_exec_time: 600 };
+  const more = work.write(
+    'more.json',
+    JSON.stringify([...JSON.parse(work.read('top.json')), other]),
+  );
+  const { status, stderr } = await work.pgherd(
+    ...['import', schema, more, '-o', work.path('half.yaml'), '--period', '60s', '--cores', '1'],
+    ...['--cpu', '20%', '--cpu-at', '3x=35%'],
+  );
+  expect(status, stderr).toBe(0);
+  expect(parse(work.read('half.yaml')).workload.costs.idle_refill).toMatch(/^[\d.]*[1-9]/);
+  expect(stderr.replace(/\s+/g, ' ')).not.toContain(TOO_HIGH);
+});
+
 test('a load whose cost stays the same draws no warning', async () => {
   const out = await fittedAgain('even.yaml', { factor: 3, cpu_utilization: '22.5%' });
   expect(out).not.toMatch(/too high|the model needs/);

@@ -71,10 +71,11 @@ export async function fitIdleRefill(
   const savingOf = (ratio: number): number => 1 - (factor > 1 ? ratio : 1 / ratio);
   /** Returns how much less the model saves than the server. */
   const lackWith = async (time: Nanoseconds): Promise<number> => {
-    const { ratio, carried, utilization } = await costAt(factor, trials, await fitWith(time));
+    const { ratio, carried, growth } = await costAt(factor, trials, await fitWith(time));
     // Too few sessions may hold the load back, but the saving that was measured still counts.
     const wanted = isExtended ? slope + (1 - slope) / Math.max(carried, second) : atSecond;
-    tried.push({ time, error: ratio / wanted - 1, utilization });
+    // The model lacks the work that was left out, so its own utilization would be too low.
+    tried.push({ time, error: ratio / wanted - 1, utilization: cpuUtilization * growth });
     return savingOf(wanted) - savingOf(ratio);
   };
   const lacking = await lackWith(edited ?? 0);
@@ -110,9 +111,9 @@ function isLight(utilization: number): boolean {
 function stoppedAt(utilization: number): string {
   return (
     `the fit could not load the model beyond ${formatPercent(utilization)} of the CPU, so the ` +
-    "saving at a higher load is a guess, and the capacity may be too high; raise the clients' " +
-    'count or max_connections if they limit the load, or give a busier period as ' +
-    'measured.second_load, and fit again'
+    'saving at a higher load is a guess, and the capacity may be too high; give a busier period ' +
+    'as measured.second_load, or, if connections limited the load, raise max_connections or the ' +
+    'count of a group that has a rate'
   );
 }
 
@@ -131,13 +132,14 @@ export function measuredRatio(measured: Measurements, first: number, second: Sec
 
 /**
  * Offers `factor` times the load. Returns the multiple of the measured load that was `carried`, and
- * the `ratio` of a call's CPU time to that at the measured load. `utilization` is the busier run's.
+ * the `ratio` of a call's CPU time to that at the measured load. `growth` is the ratio of the
+ * busier run's CPU utilization to that at the measured load.
  */
 async function costAt(
   factor: number,
   trials: Trials,
   changes: Changes,
-): Promise<{ ratio: number; carried: number; utilization: number }> {
+): Promise<{ ratio: number; carried: number; growth: number }> {
   const seed = trials.run.scenario.seed + 1;
   const first = await trials.load(changes, seed);
   const second = await trials.load(changes, seed, factor);
@@ -152,7 +154,7 @@ async function costAt(
   };
   const carried = workRate(second) / workRate(first);
   const ratio = second.busyCores / first.busyCores / carried;
-  const utilization = Math.max(first.busyCores, second.busyCores) / first.cores;
+  const growth = Math.max(1, second.busyCores / first.busyCores || 1);
   const isKnown = ratio > 0 && Number.isFinite(ratio);
-  return isKnown ? { ratio, carried, utilization } : { ratio: 1, carried: factor, utilization };
+  return isKnown ? { ratio, carried, growth } : { ratio: 1, carried: factor, growth };
 }
