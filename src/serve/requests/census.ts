@@ -91,22 +91,32 @@ export class CensusTaker {
       });
       const isDirect = (table: string) => census.get(qualified(table))?.isIndirect === false;
 
-      const read = async ([relation, root, isUnlogged]: Listed, key?: Key): Promise<boolean> => {
-        const name = qualified(root);
-        const rows = census.get(name)?.rows ?? new Map<string, Outline[]>();
-        await this.collect(server, database, relation, key, rows);
-        const [isMutable, isIndirect] = [this.mutable.has(name), key !== undefined];
-        if (rows.size > 0) census.set(name, { name, isUnlogged, isMutable, isIndirect, rows });
-        return rows.size > 0;
+      const read = async (parts: readonly Listed[], key?: Key): Promise<boolean> => {
+        for (const [relation, root, isUnlogged] of parts) {
+          const name = qualified(root);
+          const rows = census.get(name)?.rows ?? new Map<string, Outline[]>();
+          await this.collect(server, database, relation, key, rows);
+          const [isMutable, isIndirect] = [this.mutable.has(name), key !== undefined];
+          if (rows.size > 0) census.set(name, { name, isUnlogged, isMutable, isIndirect, rows });
+        }
+        return parts.some(([, root]) => census.has(qualified(root)));
       };
 
-      for (const table of tables) await read(table, this.followed.get(qualified(table[1])));
-      for (const table of tables.filter(([, root]) => !census.has(qualified(root))))
-        for (const key of keys.filter(([from, to]) => from === table[0] && isDirect(to)))
-          if (await read(table, key)) {
-            this.followed.set(qualified(table[1]), key);
+      // All partitions of a table are read by the same key.
+      const byName = Map.groupBy(tables, ([, root]) => qualified(root));
+      for (const [name, parts] of byName) await read(parts, this.followed.get(name));
+      for (const [name, parts] of byName) {
+        if (census.has(name) || this.followed.has(name)) continue;
+        const own = keys.filter(
+          ([from, to]) => isDirect(to) && parts.some(([relation]) => relation === from),
+        );
+        // Each partition repeats the keys of its table.
+        for (const key of new Map(own.map((each) => [each.slice(1).join(), each])).values())
+          if (await read(parts, key)) {
+            this.followed.set(name, key);
             break;
           }
+      }
     }
     this.hasBegun = true;
     return census;
