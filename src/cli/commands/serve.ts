@@ -61,7 +61,8 @@ export function addServe(program: Command, io: Io, finish: (status: ExitStatus) 
     )
     .option(
       '--optional <tables>',
-      'let a failed request lack its rows in these tables (repeatable)',
+      'let a failed request lack its rows in these tables, and any request if they have only a ' +
+        'foreign key to its token (repeatable)',
       collect,
     )
     .option(
