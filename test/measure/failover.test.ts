@@ -122,6 +122,37 @@ describe('phases of a failover', () => {
     expect(phases(measures.finish().metrics)[0]).toBe(22);
   });
 
+  it('a fault on a leader that has yet to boot does not restart the clock', () => {
+    const stage = new Stage({ victims: [[0], [0]] });
+    const measures = new Measures(stage.observed);
+    stage.at(112).ha.renewed.emit(0);
+    stage.at(120).crash(0, 0, true);
+    stage.faults.began.emit(0);
+    stage.at(125).faults.ended.emit(0);
+    stage.at(141).faults.began.emit(1);
+    stage.at(142.3).ha.leaderKey.emit(-1);
+    stage.at(143).ha.leaderKey.emit(1);
+    expect(phases(measures.finish().metrics)[0]).toBe(22);
+  });
+
+  it('a fault on a new leader counts before its promotion, whatever ended its last term', () => {
+    const stage = new Stage({ victims: [[0], [1], [0]] });
+    const measures = new Measures(stage.observed);
+    // A crash has no end.
+    stage.at(10).crash(0, 0);
+    stage.faults.began.emit(0);
+    stage.at(20).ha.leaderKey.emit(1);
+    stage.promote(1);
+    stage.at(100).crash(1, 0, true);
+    stage.faults.began.emit(1);
+    stage.at(130).ha.leaderKey.emit(0);
+    stage.at(131).faults.began.emit(2);
+    stage.at(160).ha.leaderKey.emit(1);
+    expect(measures.finish().failovers.map(({ failedAt }) => failedAt / SECOND)).toEqual([
+      10, 100, 131,
+    ]);
+  });
+
   it('detection ends when the agent releases the key', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);

@@ -83,6 +83,8 @@ export class Failovers {
   private readonly clusters: readonly ClusterState[];
   private etcdLeaderSince: Nanoseconds = -1;
   private readonly renewedAt: Nanoseconds[];
+  /** When each server last acquired the leader key. */
+  private readonly acquiredAt: Nanoseconds[];
   private readonly lastFaultAt: Nanoseconds[];
   /** When each server last stopped accepting writes. */
   private readonly closedAt: Nanoseconds[];
@@ -99,6 +101,7 @@ export class Failovers {
     });
     const { now } = run.clock;
     this.renewedAt = run.instances.map(() => now);
+    this.acquiredAt = run.instances.map(() => -1);
     this.lastFaultAt = run.instances.map(() => -1);
     this.closedAt = run.instances.map(() => -1);
     this.isOpen = run.instances.map(({ server }) => server.state === 'primary');
@@ -146,13 +149,21 @@ export class Failovers {
     });
   }
 
-  /** Whether an earlier fault that has not ended has kept the server closed since before `at`. */
+  /** Whether the server had no fault, or has renewed its key since its last one ended. */
+  private hasSurvived(server: number): boolean {
+    const endedAt = this.faultEndedAt[this.lastFault[server]!] ?? NEVER;
+    return this.lastFaultAt[server]! < 0 || endedAt < this.renewedAt[server]!;
+  }
+
+  /**
+   * Whether an earlier fault has kept the server closed since before `at`. A server that has since
+   * acquired the key is closed only because it awaits its promotion.
+   */
   private isStillStopped(server: number, at: Nanoseconds): boolean {
+    if (this.isOpen[server] || this.hasSurvived(server)) return false;
     const closedAt = this.closedAt[server]!;
-    const isActive = this.faultEndedAt[this.lastFault[server]!] === NEVER;
-    return (
-      isActive && !this.isOpen[server] && closedAt >= this.lastFaultAt[server]! && closedAt < at
-    );
+    const since = Math.max(this.lastFaultAt[server]!, this.acquiredAt[server]!);
+    return since <= closedAt && closedAt < at;
   }
 
   private observeServers({ postgres }: Observed): void {
@@ -193,6 +204,7 @@ export class Failovers {
     if (cluster.holder !== NO_SERVER) cluster.loss = this.lossOf(cluster.holder, at);
     cluster.holder = server;
     if (server === NO_SERVER) return;
+    this.acquiredAt[server] = at;
     this.renewedAt[server] = at;
     const { loss } = cluster;
     cluster.loss = null;
@@ -208,10 +220,7 @@ export class Failovers {
 
   private lossOf(from: number, at: Nanoseconds): Loss {
     const renewedAt = this.renewedAt[from]!;
-    const lastFaultAt = this.lastFaultAt[from]!;
-    const endedAt = this.faultEndedAt[this.lastFault[from]!] ?? NEVER;
-    const survived = lastFaultAt < 0 || endedAt < renewedAt; // it renewed its key after the fault
-    const failedAt = Math.min(at, survived ? renewedAt : lastFaultAt);
+    const failedAt = Math.min(at, this.hasSurvived(from) ? renewedAt : this.lastFaultAt[from]!);
     const leaseEnd = renewedAt + (this.run.leaderTtl ?? NEVER);
     const detectedAt = Math.min(at, Math.max(failedAt, leaseEnd));
     const released = isReleased(this.run, renewedAt, at);
@@ -273,8 +282,8 @@ export const PHASES: readonly {
     doc:
       "Time from the failure to the end of the leader's lease (ttl after its last renewal), " +
       'or to the release of the leader key if that came first. The failure is the last fault ' +
-      'injected on the leader, or its last renewal if it renewed the key after that fault ' +
-      'ended.',
+      'injected on the leader before it stopped, or its last renewal if it renewed the key after ' +
+      'that fault ended.',
     of: (f) => f.detectedAt - f.failedAt,
   },
   {
