@@ -189,7 +189,10 @@ const OPERATORS = new Map<string, Operator>(
     trunc: toDigits(Math.trunc),
     least: arithmetic(Math.min),
     greatest: arithmetic(Math.max),
-    integer: (a) => (typeof a === 'object' ? a : arithmetic(Math.round)(a)),
+    integer: (a) => {
+      if (typeof a === 'boolean') return Number(a);
+      return typeof a === 'object' ? a : arithmetic(Math.round)(a);
+    },
     '=': (a, b) => (a === null || b === null ? null : areEqual(a, b)),
     '<>': (a, b) => (a === null || b === null ? null : not(areEqual(a, b))),
     '<': ordering((a, b) => a < b),
