@@ -54,7 +54,8 @@ function conjuncts(tokens: readonly Token[]): (readonly Token[])[] {
   return parts.length === 1 ? [inner] : parts.flatMap(conjuncts);
 }
 
-function depthOf({ text }: Token): number {
+/** Returns 1 for an opening bracket or parenthesis, -1 for a closing one, and otherwise 0. */
+export function depthOf({ text }: Pick<Token, 'text'>): number {
   return text === '(' || text === '[' ? 1 : text === ')' || text === ']' ? -1 : 0;
 }
 

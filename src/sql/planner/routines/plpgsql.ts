@@ -10,6 +10,7 @@ import {
   type Term,
   UNKNOWN,
 } from '../../compile/routines/model.ts';
+import { depthOf } from '../../compile/scans/conditions.ts';
 import { scanSql } from '../../parse/parser.ts';
 import { type BodyBuilder, excerpt, firstOf, type Rows, UNKNOWN_ROWS } from './builder.ts';
 import { typeNamed } from './catalog.ts';
@@ -238,7 +239,11 @@ class Translator {
     const text = textOf(expr);
     const scanned = scanSql(text);
     const tokens = scanned.ok ? scanned.value : [];
-    const at = tokens.findIndex((each) => each.text === ':=' || each.text === '=');
+    let depth = 0;
+    const at = tokens.findIndex((each) => {
+      depth += depthOf(each);
+      return depth === 0 && (each.text === ':=' || each.text === '=');
+    });
     const value = await this.builder.expression(text.slice(tokens[at]?.end));
     const datum = this.datums[varno]!;
     const hasSubscript = tokens.slice(0, at).some((each) => each.text === '[');

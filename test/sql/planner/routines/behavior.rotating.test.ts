@@ -311,6 +311,22 @@ describe('a function with several OUT parameters', () => {
   });
 });
 
+test.each([
+  'v[(1 = 1)::int] := 2',
+  'v[CASE WHEN 1 = 1 THEN 1 END] = 2',
+  'v[least(1, (1 = 1)::int)] /* = */ := (1 = 1)::int + 1',
+  `v[CASE ']' WHEN '=' THEN 2 ELSE (1 = 1)::int END] := 2`,
+])('the target of an assignment ends outside its brackets: %s', async (assignment) => {
+  const body = `DECLARE v int[] := ARRAY[5]; BEGIN ${assignment}; ${bump('v[1]')} END`;
+  const own = await planWorkload(server(), {
+    schema: table('a') + plpgsql('PROCEDURE p()', body),
+    statistics: { a: { rows: 100 } },
+    transactions: { x: 'CALL p();' },
+  });
+  expect(own.warnings.join()).not.toMatch(/the procedure p/);
+  expect(own.run('x').changed).toEqual({ a: [2] });
+});
+
 test('a routine whose translation fails is named and left out, and its caller runs', async () => {
   const real = server();
   const failing: typeof real = Object.assign(Object.create(real), {
