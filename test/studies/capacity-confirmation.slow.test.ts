@@ -63,6 +63,28 @@ workload:
   expect((await found.fullRunAt(found.set)).verdict).toBe('held');
 });
 
+test('a capacity that only the steady state confirms comes with that start', async () => {
+  const found = await search(
+    `
+duration: 10h
+hardware: {db: {memory: 4GB, disk: {kind: nvme, iops: 300}}}
+postgresql: {shared_buffers: 512MB, max_wal_size: 128MB}
+servers: {pg1: {}}
+slo: [latency.p99 < 200ms]
+workload:
+  pgbench: {scale: 20}
+  clients: {app: {count: 20, rate: 50/s, run: simple-update}}
+`,
+    { transactions: 1000, resolution: 0.05 },
+  );
+  expect(found.confirmation.hasFullRun).toBe(false);
+  const opening = { ...found.set, duration: '2min' };
+  expect((await found.fullRunAt(opening)).verdict).toBe('held');
+  // Freshly loaded pages have no space for HOT updates, so the first checkpoints write more.
+  expect((await found.fullRunAt({ ...opening, 'start.steady': false })).verdict).toBe('failed');
+  expect(found.codedWarnings.map(({ text }) => text).join()).toContain('`start.steady: true`');
+});
+
 test('a costly whole run replaces other seeds if a checkpoint cycle does not fit', async () => {
   const [run] = loadScenario(`
 duration: 40s

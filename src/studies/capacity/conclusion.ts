@@ -37,6 +37,10 @@ const CREDITS_EMPTIED =
   'burst credits would raise this limit for a while, but the search used ' +
   '`start.burst_credits: empty`. Set it to `full` for the capacity during a burst';
 
+const STARTED_STEADY =
+  'the capacity is that of servers that have long been running, as with `start.steady: true`. ' +
+  'A run from the default start writes more in its first checkpoints, and may fail at this load';
+
 const NOT_CONFIRMED =
   'the capacity is not confirmed: it comes from short runs with one seed, which leave out ' +
   'checkpoints and vacuum';
@@ -56,7 +60,10 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   const shown = capacity ?? next!;
   const limit = next ?? shown;
   const screened = capacity ? peak.nearest(capacity.factor) : shown;
-  const start = isHeldByCredits(run, limit) ? { 'start.burst_credits': 'empty' } : {};
+  const start = {
+    ...(isHeldByCredits(run, limit) && { 'start.burst_credits': 'empty' }),
+    ...(lacksOwnStart(run, confirmed) && { 'start.steady': true }),
+  };
   const ascending = (probes: readonly Judged[]) => [...probes].sort((a, b) => a.factor - b.factor);
   const ofMatch = matchWarnings(run.scenario);
   const known = new Set([...backgroundWarnings(run.warnings), ...ofMatch.map(({ text }) => text)]);
@@ -94,6 +101,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
       ...ofMatch,
       ...(next ? decidingEvents(run, next) : []),
       ...warnIf('start.burst_credits' in start, { code: 'assumed-value' }, CREDITS_EMPTIED),
+      ...warnIf('start.steady' in start, { code: 'unconfirmed' }, STARTED_STEADY),
       ...(capacity ? confirmationWarnings(confirmation, confirmed) : []),
       ...partialCycleWarnings(steady.map(({ trial }) => trial)),
       ...(capacity ? flatCheckWarnings(all) : []),
@@ -140,6 +148,15 @@ function isHeldByCredits({ scenario, values }: Run, { bottleneck }: Judged): boo
   const isTightest = ({ name, counts, perSecond }: DiskLimit) =>
     name.endsWith('credits') && perSecond === lastingRate(disk, counts);
   return bottleneck!.kind === 'disk' && disk.limits.some(isTightest);
+}
+
+/** Whether servers that write have passed only from a steady start, which the scenario lacks. */
+function lacksOwnStart({ scenario }: Run, confirmed: Confirmed | null): boolean {
+  return (
+    confirmed?.isWholeSkipped === true &&
+    confirmed.passed.some(({ trial }) => coverageOf(trial).cycleSeconds !== null) &&
+    [...scenario.servers.values()].some(({ start }) => !start.isSteady)
+  );
 }
 
 function confirmationOf(confirmed: Confirmed): CapacityConfirmation {
