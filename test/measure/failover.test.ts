@@ -153,6 +153,31 @@ describe('phases of a failover', () => {
     ]);
   });
 
+  it.each([
+    [122, 122],
+    [141, 115],
+  ])('a second fault at %i s counts only if no renewal has been missed', (at, failedAt) => {
+    const stage = new Stage({ victims: [[0], [0]] });
+    const measures = new Measures(stage.observed);
+    for (const time of [102, 112]) stage.at(time).ha.renewed.emit(0);
+    stage.at(115).faults.began.emit(0);
+    stage.at(at).crash(0, 0, true);
+    stage.faults.began.emit(1);
+    stage.at(143).ha.leaderKey.emit(1);
+    expect(measures.finish().failovers[0].failedAt).toBe(failedAt * SECOND);
+  });
+
+  it('a crash from which the leader has recovered does not date a later failover', () => {
+    const stage = new Stage({ victims: [[0]] });
+    const measures = new Measures(stage.observed);
+    stage.at(10).crash(0, 0);
+    stage.faults.began.emit(0);
+    stage.at(15).state(0, 'primary');
+    stage.at(112).ha.renewed.emit(0);
+    stage.at(143).ha.leaderKey.emit(1);
+    expect(phases(measures.finish().metrics)[0]).toBe(30);
+  });
+
   it('detection ends when the agent releases the key', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);

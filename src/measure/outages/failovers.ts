@@ -12,8 +12,8 @@ export interface Failover {
   readonly from: number;
   readonly to: number;
   /**
-   * The time of the last fault on the leader before it stopped, or else of its last key renewal.
-   * For a switchover, the time at which the old leader stopped accepting writes.
+   * The time of the last fault on the leader before it stopped or missed a renewal of its key, or
+   * else of its last renewal. For a switchover, the time at which it stopped accepting writes.
    */
   readonly failedAt: Nanoseconds;
   /** When the lease expired (`ttl` after the last renewal), or the key vanished if earlier. */
@@ -83,11 +83,15 @@ export class Failovers {
   private readonly clusters: readonly ClusterState[];
   private etcdLeaderSince: Nanoseconds = -1;
   private readonly renewedAt: Nanoseconds[];
+  /** The time between each server's last two renewals. */
+  private readonly renewalInterval: Nanoseconds[];
   /** When each server last acquired the leader key. */
   private readonly acquiredAt: Nanoseconds[];
   private readonly lastFaultAt: Nanoseconds[];
   /** When each server last stopped accepting writes. */
   private readonly closedAt: Nanoseconds[];
+  /** When each server last began to accept writes. */
+  private readonly openedAt: Nanoseconds[];
   private readonly isOpen: boolean[];
   private readonly shutDown: boolean[];
   private readonly routes: Routes;
@@ -101,9 +105,11 @@ export class Failovers {
     });
     const { now } = run.clock;
     this.renewedAt = run.instances.map(() => now);
+    this.renewalInterval = run.instances.map(() => NEVER);
     this.acquiredAt = run.instances.map(() => -1);
     this.lastFaultAt = run.instances.map(() => -1);
     this.closedAt = run.instances.map(() => -1);
+    this.openedAt = run.instances.map(() => -1);
     this.isOpen = run.instances.map(({ server }) => server.state === 'primary');
     this.shutDown = run.instances.map(() => false);
     this.routes = new Routes(run);
@@ -122,6 +128,7 @@ export class Failovers {
       this.keyMoved(this.clusters[cluster]!, at, server);
     });
     ha.renewed.observe((at, server) => {
+      this.renewalInterval[server] = at - this.renewedAt[server]!;
       this.renewedAt[server] = at;
     });
     ha.switchover.observe((_, from, to) => {
@@ -139,7 +146,7 @@ export class Failovers {
     faults.began.observe((at, fault) => {
       this.faultEndedAt[fault] = NEVER;
       for (const server of faultVictims[fault] ?? []) {
-        if (this.isStillStopped(server, at)) continue;
+        if (this.hasFailed(server, at)) continue;
         this.lastFaultAt[server] = at;
         this.lastFault[server] = fault;
       }
@@ -149,21 +156,40 @@ export class Failovers {
     });
   }
 
-  /** Whether the server had no fault, or has renewed its key since its last one ended. */
+  /**
+   * Whether the server had no fault, or has renewed its key since its last one ended. A crash has
+   * no end of its own, and is over once the server accepts writes again.
+   */
   private hasSurvived(server: number): boolean {
-    const endedAt = this.faultEndedAt[this.lastFault[server]!] ?? NEVER;
-    return this.lastFaultAt[server]! < 0 || endedAt < this.renewedAt[server]!;
+    const [faultAt, openedAt] = [this.lastFaultAt[server]!, this.openedAt[server]!];
+    const endedAt = Math.min(
+      this.faultEndedAt[this.lastFault[server]!] ?? NEVER,
+      openedAt > faultAt ? openedAt : NEVER,
+    );
+    return faultAt < 0 || endedAt < this.renewedAt[server]!;
   }
 
-  /**
-   * Whether an earlier fault has kept the server closed since before `at`. A server that has since
-   * acquired the key is closed only because it awaits its promotion.
-   */
-  private isStillStopped(server: number, at: Nanoseconds): boolean {
-    if (this.isOpen[server] || this.hasSurvived(server)) return false;
+  /** Whether the server's last fault has made it fail before `at`. */
+  private hasFailed(server: number, at: Nanoseconds): boolean {
+    if (this.hasSurvived(server)) return false;
+    return this.isKeptClosed(server, at) || this.hasMissedRenewal(server, at);
+  }
+
+  /** A server that has acquired the key since it closed only awaits its promotion. */
+  private isKeptClosed(server: number, at: Nanoseconds): boolean {
     const closedAt = this.closedAt[server]!;
     const since = Math.max(this.lastFaultAt[server]!, this.acquiredAt[server]!);
-    return since <= closedAt && closedAt < at;
+    return !this.isOpen[server] && since <= closedAt && closedAt < at;
+  }
+
+  /** Whether the server leads, and is overdue with the first renewal since its last fault. */
+  private hasMissedRenewal(server: number, at: Nanoseconds): boolean {
+    const renewedAt = this.renewedAt[server]!;
+    return (
+      this.clusterOf(server).holder === server &&
+      renewedAt <= this.lastFaultAt[server]! &&
+      at - renewedAt > this.renewalInterval[server]! + LEASE_SLACK
+    );
   }
 
   private observeServers({ postgres }: Observed): void {
@@ -174,6 +200,7 @@ export class Failovers {
         this.closedAt[server] = at;
         this.shutDown[server] = SERVER_STATES[state] === 'shutting down';
       }
+      if (isOpen && !open[server]) this.openedAt[server] = at;
       open[server] = isOpen;
     });
     postgres.promoted.observe((at, server, branch) => {
@@ -282,8 +309,8 @@ export const PHASES: readonly {
     doc:
       "Time from the failure to the end of the leader's lease (ttl after its last renewal), " +
       'or to the release of the leader key if that came first. The failure is the last fault ' +
-      'injected on the leader before it stopped, or its last renewal if it renewed the key after ' +
-      'that fault ended.',
+      'injected on the leader before it stopped or missed a renewal, or its last renewal if it ' +
+      'renewed the key after that fault ended.',
     of: (f) => f.detectedAt - f.failedAt,
   },
   {
