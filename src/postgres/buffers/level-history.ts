@@ -24,7 +24,9 @@ export const UNAPPLIED: Context = 3;
 export const NO_CONTEXT: Context = 4;
 /** Like UNAPPLIED, for a page that was added to its file while this server was a standby. */
 export const ADDED_BY_PRIMARY: Context = 5;
-const CONTEXTS = 6;
+/** Like UNAPPLIED, for an older page on a standby, which the change has not brought into a cache. */
+export const CHANGED_BY_PRIMARY: Context = 6;
+const CONTEXTS = 7;
 
 interface History {
   /** Sampled accesses, by the level at which they ended. */
@@ -81,7 +83,7 @@ export class LevelHistory {
 
   /** Returns the level that is assumed in a context until sampled accesses show another. */
   private assumedLevel(context: Context): number {
-    if (context === NO_CONTEXT) return this.first;
+    if (context === NO_CONTEXT || context === CHANGED_BY_PRIMARY) return this.first;
     // Replay on separated storage loads no page, so a standby lacks a new one until it is read.
     if (context === ADDED_BY_PRIMARY) return ON_DISK;
     return context === UNAPPLIED ? IN_BUFFERS : context;

@@ -204,8 +204,16 @@ export class HeapReads {
       yield sim.holdUntil(readyAt === UNAVAILABLE ? yield* this.retry(from, pages) : readyAt);
       wait.now(CPU);
     }
-    storage.finishReads(buffers);
+    this.finishRead(from, pages, buffers);
     return pages * pageRead;
+  }
+
+  /** Ends a read of `pages` adjacent pages. Those outside the sample have none of `buffers`. */
+  private finishRead(from: number, pages: number, buffers: readonly number[]): void {
+    const { storage } = this;
+    const first = storage.pageOf(this.pageAt(from));
+    for (let i = 0; i < pages; i++) storage.sampled?.finishRead(first + i);
+    storage.finishReads(buffers);
   }
 
   private retry(from: number, pages: number) {
@@ -222,7 +230,7 @@ export class HeapReads {
     if (this.isCopiedByOthers) yield host.cpu.serve(copies, group);
     order.isDone = true;
     this.inFlight--;
-    storage.finishReads(buffers);
+    this.finishRead(order.from, order.to - order.from, buffers);
   }
 }
 

@@ -44,7 +44,7 @@ export function replayChange(
 /** On a shared volume, a page that is not in shared buffers is left to the storage. */
 function replayIfCached({ pool, sampled, reads }: Storage, page: Page, lsn: Lsn): Replayed {
   const isOutside = sampled?.isOutside(page);
-  if (isOutside && sampled?.isRecent(page)) return 'changed';
+  if (isOutside && sampled?.isRecent(page)) return sampled.isBeingRead(page) ? 'absent' : 'changed';
   const buffer = isOutside ? MISS : pool.find(page);
   if (buffer === MISS) reads.changed(page, lsn);
   else if (pool.ioInProgress(buffer)) return 'absent';

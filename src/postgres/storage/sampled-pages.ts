@@ -11,14 +11,16 @@
  * Outside the sample, a hit is free, a copy costs CPU time, and a disk read costs its wait and its
  * load on the disk. A victim is dirty as often as in the sample; the backend that needs the buffer
  * writes it, and is throttled if too much of the page cache is dirty. Dirtying such a page is not
- * recorded, because the writes of sampled pages are scaled up to cover it. Left out: waiting for
- * another backend's read of such a page, and its victim waiting for a WAL flush.
+ * recorded, because the writes of sampled pages are scaled up to cover it. On separated
+ * storage, where a read can last as long as the storage lags, replay and other backends wait for a
+ * read in progress. Left out: that wait on a local disk, and a victim waiting for a WAL flush.
  */
 
 import type { Random } from '../../kernel/index.ts';
 import { type BufferPool, MISS } from '../buffers/buffer-pool.ts';
 import {
   ADDED_BY_PRIMARY,
+  CHANGED_BY_PRIMARY,
   type Context,
   IN_BUFFERS,
   IN_PAGE_CACHE,
@@ -61,6 +63,8 @@ export class SampledPages {
   private latest!: RecentPages;
   /** By file, its length in blocks when the caches were warmed. */
   private readonly firstLengths = new Map<number, number>();
+  /** The pages outside the sample that are being read from separated storage. */
+  private readonly reading = new Set<Page>();
   /** Evictions within the sample, and how many of them were dirty. */
   private victims = 0;
   private dirtyVictims = 0;
@@ -100,6 +104,11 @@ export class SampledPages {
     this.latest.clear();
   }
 
+  /** Discards the reads in progress, whose processes a crash has ended. */
+  abortReads(): void {
+    this.reading.clear();
+  }
+
   private levelBelow(isCached: boolean): number {
     const hasCache = !this.owner.backend.traits.isSeparated || this.reads.localCache !== null;
     return isCached && hasCache ? IN_PAGE_CACHE : ON_DISK;
@@ -133,9 +142,21 @@ export class SampledPages {
     return true;
   }
 
-  /** Whether a page outside the sample is in shared buffers for certain. */
+  /** Whether a page outside the sample has a buffer for certain, even if it is still being read. */
   isRecent(page: Page): boolean {
-    return this.recent.get(page) === IN_BUFFERS;
+    return this.recent.get(page) === IN_BUFFERS || this.isBeingRead(page);
+  }
+
+  /** Whether a page outside the sample is being read from separated storage. */
+  isBeingRead(page: Page): boolean {
+    return this.reading.size > 0 && this.reading.has(page);
+  }
+
+  /** Ends the read that `take` began. Returns whether other processes may be waiting for it. */
+  finishRead(page: Page): boolean {
+    if (!this.reading.delete(page)) return false;
+    this.recent.set(page, IN_BUFFERS);
+    return true;
   }
 
   /** Records that a page is in shared buffers because it has just been changed. */
@@ -175,8 +196,9 @@ export class SampledPages {
 
   private contextOf(page: Page): Context {
     if (this.reads.isUnapplied(page)) {
+      if (!this.owner.inRecovery) return UNAPPLIED;
       const isNew = blockOf(page) >= (this.firstLengths.get(fileOf(page)) ?? Infinity);
-      return isNew && this.owner.inRecovery ? ADDED_BY_PRIMARY : UNAPPLIED;
+      return isNew ? ADDED_BY_PRIMARY : CHANGED_BY_PRIMARY;
     }
     const before = blockOf(page) > 0 ? this.latest.get(page - 1) : NOT_RECENT;
     return before === NOT_RECENT ? NO_CONTEXT : before;
@@ -194,16 +216,20 @@ export class SampledPages {
 
   /** Accesses a page outside the sample if it is in shared buffers, and returns whether it is. */
   private isHit(page: Page): boolean {
-    if (this.isAbsent(page)) return false;
+    if (this.isBeingRead(page) || this.isAbsent(page)) return false;
     this.sample.countOther();
     this.pool.hits++;
     return true;
   }
 
-  /** Puts an absent page outside the sample into shared buffers. Returns whether it was cached. */
+  /**
+   * Starts reading an absent page outside the sample into shared buffers, and returns whether it
+   * was cached. The caller must call `finishRead` when the page has arrived.
+   */
   take(page: Page): boolean {
     const level = this.levelOf(page);
     this.recent.set(page, IN_BUFFERS);
+    if (this.owner.backend.traits.isSeparated) this.reading.add(page);
     this.sample.countOther();
     this.pool.reads++;
     return this.reads.takePrefetched(page) || level !== ON_DISK;
@@ -223,8 +249,8 @@ export class SampledPages {
   }
 
   /**
-   * ReadBuffer for a page outside the sample. Returns the CPU time for copies, which the caller
-   * must spend.
+   * ReadBuffer for a page outside the sample that is not being read. Returns the CPU time for
+   * copies, which the caller must spend after calling `finishRead`.
    */
   *read(page: Page, wait: WaitState, readAhead: ReadAhead | undefined) {
     if (this.isHit(page)) return 0;

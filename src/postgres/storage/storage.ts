@@ -160,6 +160,7 @@ export class Storage {
     this.pool.clear();
     if (kept.length > 0) this.pool.warm(kept);
     else this.sampled?.reset(keepsCache);
+    this.sampled?.abortReads();
     this.reads.reset(keepsCache);
     this.walBeforePages.crash();
     this.unflushedCommits.crash();
@@ -216,7 +217,7 @@ export class Storage {
     const { pool, sampled } = this;
     const page = this.pageOf(wanted);
     const readAhead = isBackward ? undefined : this.reads.readAheadOf(wait, page);
-    if (sampled?.isOutside(page)) return yield* sampled.read(page, wait, readAhead);
+    if (sampled?.isOutside(page)) return yield* this.readOutside(sampled, page, wait, readAhead);
     for (;;) {
       if (this.use(wanted, ring)) return 0;
       if (pool.find(page) === MISS) break;
@@ -230,6 +231,19 @@ export class Storage {
     const request = yield* this.reads.read(page, this.lookUp(page, readAhead), wait);
     this.finishReads([buffer]);
     return copies + this.owner.costs.pageRead + request;
+  }
+
+  /** Like `read`, for a page outside the sample. */
+  private *readOutside(sampled: SampledPages, page: Page, wait: WaitState, readAhead?: ReadAhead) {
+    while (sampled.isBeingRead(page)) {
+      wait.now(BUFFER_IO);
+      yield this.done.wait();
+    }
+    try {
+      return yield* sampled.read(page, wait, readAhead);
+    } finally {
+      if (sampled.finishRead(page)) this.done.fire();
+    }
   }
 
   /**
