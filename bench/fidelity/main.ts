@@ -91,7 +91,6 @@ function argumentsOf(given: readonly string[]): Arguments | string {
         citus: { type: 'boolean' },
         storage: { type: 'boolean' },
         'no-ablations': { type: 'boolean' },
-        'no-twin': { type: 'boolean' }, // accepted for older scripts; it has no effect
         predict: { type: 'string' },
         jobs: { type: 'string' },
       },
