@@ -197,6 +197,43 @@ test('the range of an overloaded run contains a faster server that keeps up', ()
   expect(figureOf(run, 'latency.p99').low).toBeLessThan(faster.metrics['latency.p99']);
 });
 
+describe('the round trips through a pooler with free connections are not waiting', () => {
+  const pooler = (name, zone, mode) =>
+    `pgbouncer.${name}={zone: ${zone}, server: pg1, pool_mode: ${mode}}`;
+  const moved = (mode) => [
+    ...[pooler('near', 'a', mode), pooler('far', 'b', mode)],
+    `${APP}.connect={hosts: [pgbouncer.near, pgbouncer.far]}`,
+    'faults=[{at: 1100ms, crash: pgbouncer.near}]',
+  ];
+  test.each([
+    ['a crash moves sessions to a farther pooler', moved('session')],
+    ['a crash moves transactions to a farther pooler', moved('transaction')],
+    [
+      'every session has waited once for a new server connection',
+      [
+        ...[pooler('far', 'b', 'session'), `${APP}.connect=pgbouncer.far`],
+        'faults=[{at: 1100ms, crash: pg1, for: 100ms}]',
+      ],
+    ],
+  ])('after %s', (_, set) => {
+    const load = [CLOSED, `${APP}.count=4`, `${APP}.run=select-only`, 'duration=6s'];
+    const { metrics, timeShares } = runOf([...load, ...set, 'slo=[latency.p90 < 1s]']);
+    // The client and the server are each one round trip from the pooler.
+    expect(timeShares['latency.p90'].own.exact).toBeCloseTo(0.02 / metrics['latency.p90'], 2);
+  });
+});
+
+test('a queue for a distant pooler before Citus is waiting, as the pooler measures it', () => {
+  const { metrics, timeShares } = runOf([
+    ...['servers.worker={zone: a, hardware: db}', 'citus={coordinator: pg1, workers: [worker]}'],
+    ...['workload.distribute={pgbench_accounts: aid}', `${APP}.run=select-only`, CLOSED],
+    'pgbouncer.pool={zone: b, server: pg1, pool_mode: transaction, default_pool_size: 2}',
+    ...[`${APP}.connect=pgbouncer.pool`, 'duration=2s'],
+  ]);
+  const waited = metrics['pgbouncer.pool.wait.mean'] / metrics['latency.mean'];
+  expect(timeShares['latency.mean'].waiting.exact).toBeCloseTo(waited, 1);
+});
+
 test('a range contains the run of a slower and of a faster CPU', () => {
   const set = [CLOSED, `${APP}.count=2`, `${APP}.run=select-only`, 'duration=1200ms'];
   const { errors } = runOf(set).ranges;

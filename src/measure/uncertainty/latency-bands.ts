@@ -21,7 +21,9 @@ export const Column = {
   /** The round trips through the proxies, and the exact ones among them. */
   routeTrips: 12,
   exactRouteTrips: 13,
-  width: 14,
+  /** The exact round trips through the proxies, without those that statements have shared. */
+  travelled: 14,
+  width: 15,
 } as const;
 
 /** The sums of one transaction type in one client group. */
@@ -97,13 +99,17 @@ export function totalsOf(
   return { parts, waiting, working, count };
 }
 
-/** Returns the part of a band's transit that was not spent in a queue. */
+/**
+ * Returns the part of a band's transit that was not spent in a queue. That is at least its known
+ * round trips: the shortest transit may be that of another route, and the least queueing that of a
+ * session's first transaction.
+ */
 function movingTime(sums: Float64Array, shortest: Nanoseconds, around: Surroundings): number {
   const transit = sums[Column.transit]!;
   if (around.leastQueueing === null) return transit;
   const direct = sums[Column.exactTrips]! + sums[Column.defaultTrips]!;
   const unqueued = sums[Column.count]! * (shortest - around.leastQueueing);
-  return Math.min(transit, Math.max(direct, unqueued));
+  return Math.min(transit, Math.max(direct, sums[Column.travelled]!, unqueued));
 }
 
 /** Returns the `moving` time beyond the direct round trips, if it is too short for another hop. */

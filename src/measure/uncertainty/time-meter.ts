@@ -93,8 +93,11 @@ export class TimeMeter {
     const route = delays.route(group, session, server);
     running[at + Column.routeTrips]! += route.all;
     running[at + Column.exactRouteTrips]! += route.exact;
-    // Statements that run on several shards at once count for their time only once.
     const { now } = this.run.clock;
+    // The statements on a coordinator and its shards share one trip from the client.
+    const idle = Math.max(0, now - time - this.answeredAt[session]!);
+    running[at + Column.travelled]! += Math.min(idle, route.exact);
+    // Statements that run on several shards at once count for their time only once.
     const elsewhere = waits[WaitCause.otherServer]!;
     const share = elsewhere > 0 ? 1 : Math.min(1, (now - this.answeredAt[session]!) / time);
     this.answeredAt[session] = now;
