@@ -15,7 +15,7 @@ export interface FailureMode {
   readonly endsLike?: FailureKind;
   /** A clause that a report can print alone, such as `Patroni hangs on the primary pg1`. */
   readonly title: string;
-  /** The number of symmetric cases that it stands for; default 1. */
+  /** The number of symmetric cases that it stands for, after any first failure; default 1. */
   readonly cases?: number;
   /** A fault as written in a scenario, without its times. Null if nothing is left to simulate. */
   readonly fault: Values | null;
@@ -53,7 +53,10 @@ export interface FailureMode {
   };
   /** The primary of the cluster whose data it destroys; default all clusters. */
   readonly cluster?: string;
-  /** The sets of redundant parts that lack a member until it is repaired. */
+  /**
+   * The sets of redundant parts that lack a member until it is repaired. Symmetric clusters share
+   * their sets' names, so a name occurs once for each cluster that is affected.
+   */
   readonly weakens?: readonly string[];
   /** For a second failure: the set that lacks a member already, and the fault that caused it. */
   readonly during?: { readonly set: string; readonly fault: Values };

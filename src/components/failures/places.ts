@@ -4,7 +4,6 @@ import type { DaemonSpec } from '../../scenario/catalog.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { serviceOf } from '../services/lookup.ts';
 import { type FailureMode, representatives } from './failure.ts';
-import { clusterSet } from './servers.ts';
 import { type Symmetry, zoneOf } from './symmetry.ts';
 
 /** The title of the loss of a scenario's only region. */
@@ -21,15 +20,14 @@ export function placeFailures(
   const outage = (zones: readonly string[]) => {
     const inside = [...servers.values()].filter(({ zone }) => zones.includes(zone));
     const parts = daemons.filter(({ host }) => host && zones.includes(zoneOf(hosts, host)));
-    const sets = [
-      ...inside.filter(({ isRemote }) => !isRemote).map((each) => clusterSet(scenario, each)),
-      ...parts.map(({ target }) => (target.kind === 'store' ? target.store : target.kind)),
-    ];
+    const near = inside.filter(({ isRemote }) => !isRemote);
+    const lost = representatives(near, (each) => [each.primary, symmetry.setOf(each)]);
+    const sets = parts.map(({ target }) => (target.kind === 'store' ? target.store : target.kind));
     return {
       zones,
       fault: used.every((zone) => zones.includes(zone)) ? null : { zone_outage: zones },
       stopsPrimary: inside.some(({ standbyOf }) => standbyOf === null),
-      weakens: [...new Set(sets)],
+      weakens: [...lost.map(([each]) => symmetry.setOf(each)), ...new Set(sets)],
     };
   };
   const ofZone = ([zone, cases]: [string, number]): FailureMode[] => {

@@ -33,26 +33,21 @@ export function serverFailures(
 ): FailureMode[] {
   const distinct = representatives(scenario.servers.values(), (each) => symmetry.ofServer(each));
   return distinct.flatMap(([server, cases]) => {
-    const site = new ServerSite(scenario, values, server);
+    const site = new ServerSite(scenario, values, server, symmetry);
     const all = [...site.ofHost(), ...site.ofDisk(), ...site.ofProcesses(), ...site.ofAgent()];
-    const more = [...site.ofNetwork(), ...site.planned(), ...site.second(symmetry)];
+    const more = [...site.ofNetwork(), ...site.planned()];
     const backlogs = backlogFailures(scenario, values, server);
-    return [...all, ...more, ...backlogs].map((each) => ({
-      ...each,
-      cases: cases * (each.cases ?? 1),
-    }));
+    const forAll = (each: FailureMode) => ({ ...each, cases: cases * (each.cases ?? 1) });
+    // The first failures already count the symmetric clusters, and a second one is in the same.
+    return [...[...all, ...more].map(forAll), ...site.second(), ...backlogs.map(forAll)];
   });
-}
-
-/** The name of a cluster as a set of redundant parts. Symmetric clusters share it. */
-export function clusterSet({ servers }: Scenario, { primary }: Server): string {
-  return `servers.${servers.get(primary)!.group ?? primary}`;
 }
 
 class ServerSite {
   private readonly scenario: Scenario;
   private readonly values: Values;
   private readonly server: Server;
+  private readonly symmetry: Symmetry;
   private readonly name: string;
   private readonly isPrimary: boolean;
   /** The other servers of its cluster, except a remote replica. */
@@ -61,17 +56,18 @@ class ServerSite {
   private readonly manager: ReturnType<typeof managerOf>['manager'];
   private readonly service: Service | undefined;
 
-  constructor(scenario: Scenario, values: Values, server: Server) {
+  constructor(scenario: Scenario, values: Values, server: Server, symmetry: Symmetry) {
     this.scenario = scenario;
     this.values = values;
     this.server = server;
+    this.symmetry = symmetry;
     this.name = server.name;
     this.isPrimary = server.standbyOf === null;
     const peers = [...scenario.servers.values()].filter(
       ({ primary, isRemote }) => primary === server.primary && !isRemote,
     );
     this.peers = peers.filter((each) => each !== server).map(({ name }) => name);
-    this.weakens = server.isRemote ? [] : [clusterSet(scenario, server)];
+    this.weakens = server.isRemote ? [] : [symmetry.setOf(server)];
     this.manager = server.isUnmanaged ? undefined : managerOf(scenario).manager;
     this.service = serviceOf(scenario, server);
   }
@@ -269,22 +265,25 @@ class ServerSite {
     };
   }
 
-  /** Returns the loss of the primary, and of each kind of standby, while the first one is down. */
-  second(symmetry: Symmetry): FailureMode[] {
-    const [first, ...others] = this.peers;
-    if (!this.isPrimary || first === undefined) return [];
-    const during = { set: this.weakens[0]!, fault: { power_off: first } };
-    const of = (name: string, cases: number): FailureMode => ({
-      id: `host:${first}+${name}`,
-      kind: 'host',
-      title: `${name} loses power while ${first} is down`,
-      cases,
-      fault: { power_off: name },
-      during,
+  /** Returns the loss of the primary and of each kind of standby, while one of each set is down. */
+  second(): FailureMode[] {
+    if (!this.isPrimary) return [];
+    const { symmetry } = this;
+    const standbys = this.peers.map((name) => this.scenario.servers.get(name)!);
+    return representatives(standbys, (each) => symmetry.setOf(each)).flatMap(([first]) => {
+      const during = { set: symmetry.setOf(first), fault: { power_off: first.name } };
+      const others = [this.server, ...standbys.filter((each) => each !== first)];
+      return representatives(others, (each) => symmetry.ofServer(each)).map(
+        ([{ name }, cases]): FailureMode => ({
+          id: `host:${first.name}+${name}`,
+          kind: 'host',
+          title: `${name} loses power while ${first.name} is down`,
+          cases,
+          fault: { power_off: name },
+          during,
+        }),
+      );
     });
-    const { servers } = this.scenario;
-    const distinct = representatives(others, (name) => symmetry.ofServer(servers.get(name)!));
-    return [of(this.name, 1), ...distinct.map(([name, cases]) => of(name, cases))];
   }
 
   /** The time after which its service replaces it, unless the model's own mechanisms react. */

@@ -1,5 +1,6 @@
 /** Tells which servers and zones are interchangeable, so that a drill fails only one of them. */
 
+import { parseStandbyNames, priorityOf } from '../../replication/standby-names.ts';
 import type { DaemonSpec } from '../../scenario/catalog.ts';
 import { isMap } from '../../scenario/expand/expansion.ts';
 import type { HostSpec, Scenario, Server } from '../../scenario/model.ts';
@@ -22,6 +23,8 @@ export class Symmetry {
   private readonly daemons: readonly DaemonSpec[];
   /** For each name of a server or group: the places where the scenario names it. */
   private readonly mentions = new Map<string, string[]>();
+  /** For each signature of a primary: the first primary that was seen with it. */
+  private readonly clusters = new Map<string, string>();
 
   constructor(scenario: Scenario, values: Values, daemons: readonly DaemonSpec[]) {
     this.scenario = scenario;
@@ -46,6 +49,25 @@ export class Symmetry {
       this.daemonsOn((each) => each === host),
       standbyOf !== null && this.prefersFirstStandby() && standbys[0] === server,
     ];
+  }
+
+  /**
+   * Names the set of servers whose absence leaves a cluster equally exposed to a second failure. A
+   * failover makes the primary a standby, so it joins one on a similar host, or else the first.
+   */
+  setOf(server: Server): string {
+    const { servers } = this.scenario;
+    const primary = servers.get(server.primary)!;
+    const signature = JSON.stringify(this.ofServer(primary));
+    const cluster = this.clusters.get(signature) ?? primary.name;
+    this.clusters.set(signature, cluster);
+    const standbys = [...servers.values()].filter(
+      (each) => each.primary === primary.name && each !== primary && !each.isRemote,
+    );
+    const isSimilar = (each: Server) => this.kindsBeside(each) === this.kindsBeside(primary);
+    const absent =
+      server === primary ? (standbys.find(isSimilar) ?? standbys[0] ?? server) : server;
+    return JSON.stringify([cluster, this.kindsBeside(absent), dutiesOf(absent, primary)]);
   }
 
   /** Returns null for a zone that holds no part of the database. */
@@ -82,6 +104,12 @@ export class Symmetry {
     return this.daemons
       .filter(({ host }) => host !== null && isWanted(host))
       .map(({ name, target }) => (target.kind === 'store' ? target.kind : name));
+  }
+
+  /** Lists the kinds of daemon that fail with a server's host. */
+  private kindsBeside({ host }: Server): string {
+    const beside = this.daemons.filter((each) => each.host === host);
+    return beside.map(({ target }) => target.kind).join();
   }
 
   /** Most managers choose a synchronous or idle standby by the file order. */
@@ -125,6 +153,13 @@ export class NoSymmetry extends Symmetry {
   override ofHost({ name }: HostSpec): unknown {
     return name;
   }
+}
+
+/** Tells whether a standby may be promoted, and whether it may confirm commits. */
+function dutiesOf({ name, tags, isUnmanaged }: Server, primary: Server): unknown {
+  const listed = parseStandbyNames(primary.settings.synchronous_standby_names);
+  const isListed = !listed.ok || listed.value === null || priorityOf(listed.value, name) > 0;
+  return [!isUnmanaged && !tags.nofailover, isListed && !tags.nosync];
 }
 
 /** A cost-free host is not in `hosts`, and has its zone in its name. */

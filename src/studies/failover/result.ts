@@ -15,7 +15,7 @@ export interface DrilledFailure {
   readonly id: string;
   readonly kind: FailureKind;
   readonly title: string;
-  /** The number of symmetric cases that it stands for. */
+  /** The number of symmetric cases that it stands for, after any first failure. */
   readonly cases: number;
   /** `second` happens while another part is down. */
   readonly scope: 'single' | 'second' | 'disaster';

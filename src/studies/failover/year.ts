@@ -75,10 +75,14 @@ export function yearOf(risks: readonly Risk[]): Year {
   };
 }
 
-/** Returns the share of the year in which a set lacks a member but the service runs. */
+/**
+ * Returns the share of the year in which a set lacks a member but the service runs. The shares of
+ * symmetric clusters add up.
+ */
 function weakenedShare(risks: readonly Risk[], set: string, which: Case): number {
   const seconds = risks
-    .filter(({ row, weakens }) => weakens.includes(set) && row.recovery === 'automatic')
+    .filter(({ row }) => row.recovery === 'automatic')
+    .flatMap((risk) => risk.weakens.filter((each) => each === set).map(() => risk))
     .reduce(
       (sum, { row, perYear, exposure }) => sum + row.cases * perYear[which] * exposure[which],
       0,

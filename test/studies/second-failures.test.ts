@@ -1,0 +1,90 @@
+/** The yearly downtime from second failures, against a list of all pairs. Nothing is run. */
+import { describe, expect, test } from 'vitest';
+import { failuresOf } from '../../src/components/failures/catalog.ts';
+import { loadScenario } from '../../src/index.ts';
+import { constant } from '../../src/studies/failover/range.ts';
+import { YEAR_SECONDS, yearOf } from '../../src/studies/failover/year.ts';
+
+const [PER_YEAR, REPAIR] = [0.5, 600];
+/** The yearly downtime from one ordered pair of parts whose joint loss stops the service. */
+const OF_ONE_PAIR = ((PER_YEAR * REPAIR) / YEAR_SECONDS) * PER_YEAR * REPAIR;
+const ZONES = ['a', 'b', 'c'];
+
+function loaded(values) {
+  const network = { zones: { a: 'one', b: 'one', c: 'one' } };
+  const workload = { pgbench: { scale: 1 }, clients: { app: {} } };
+  const result = loadScenario(JSON.stringify({ network, workload, ...values }));
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  return result.runs[0];
+}
+
+/** Returns pg1 and its standbys, in three zones. `more` gives further keys for a server's number. */
+function cluster(size, more = (_) => ({})) {
+  const serverAt = (i) => ({ zone: ZONES[i % 3], ...(i > 0 && { standby_of: 'pg1' }) });
+  const all = Array.from({ length: size }, (_, i) => ({ ...serverAt(i), ...more(i + 1) }));
+  return Object.fromEntries(all.map((server, i) => [`pg${i + 1}`, server]));
+}
+
+/** Returns the year's downtime in pairs, if only a loss of `firstKind` precedes a second one. */
+function estimatedPairs({ scenario, values }, stops, firstKind = 'host') {
+  const failures = failuresOf(scenario, values).filter(
+    ({ kind, during }) => during || kind === firstKind,
+  );
+  const risks = failures.map(({ id, cases = 1, fault, during, weakens = [] }) => {
+    const meanDowntime = during && stops(during.fault.power_off, fault.power_off) ? REPAIR : 0;
+    const row = { id, cases, meanDowntime, lossShare: 0, recovery: 'automatic' };
+    const rates = { perYear: constant(PER_YEAR), exposure: constant(REPAIR) };
+    return { row, weakens, during: during?.set, ...rates };
+  });
+  return yearOf(risks).downtime.typical / OF_ONE_PAIR;
+}
+
+function countedPairs({ scenario }, stops) {
+  const names = [...scenario.servers.keys()];
+  return names.flatMap((first) => names.filter((each) => each !== first && stops(first, each)))
+    .length;
+}
+
+function expectAllPairs(run, stops) {
+  expect(estimatedPairs(run, stops) / countedPairs(run, stops)).toBeCloseTo(1, 2);
+}
+
+const bothAmong = (names) => (first, second) => names.includes(first) && names.includes(second);
+
+describe.each([3, 5, 9, 30])('among %i servers', (size) => {
+  test('only the hosts of two DCS members lose the quorum', () => {
+    const run = loaded({ servers: cluster(size), patroni: {} });
+    expectAllPairs(run, bothAmong(run.scenario.store.members.map(({ host }) => host)));
+  });
+
+  test('only the two that may be promoted leave no primary', () => {
+    const servers = cluster(size, (number) => ({ tags: { nofailover: number > 2 } }));
+    const run = loaded({ servers, patroni: {}, etcd: { members: ZONES } });
+    expectAllPairs(run, bothAmong(['pg1', 'pg2']));
+  });
+
+  test('every pair counts once', () => {
+    expectAllPairs(loaded({ servers: cluster(size), patroni: {} }), () => true);
+  });
+});
+
+describe.each([1, 2, 8])('among %i shards', (count) => {
+  const run = loaded({
+    servers: {
+      pg1: { zone: 'c' },
+      worker: { zone: 'a', replicas: count },
+      spare: { zone: 'b', replicas: count, standby_of: 'worker' },
+    },
+    citus: { coordinator: 'pg1', workers: ['worker'] },
+  });
+  const primaryOf = (name) => run.scenario.servers.get(name).primary;
+  const areOfOneShard = (first, second) => primaryOf(first) === primaryOf(second);
+
+  test('only the two servers of one shard are a pair', () => {
+    expectAllPairs(run, areOfOneShard);
+  });
+
+  test('either of two zones leaves each shard with one server', () => {
+    expect(estimatedPairs(run, areOfOneShard, 'zone') / (2 * count)).toBeCloseTo(1, 2);
+  });
+});
