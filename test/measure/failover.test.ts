@@ -154,12 +154,14 @@ describe('phases of a failover', () => {
   });
 
   it.each([
-    [122, 122],
-    [141, 115],
-  ])('a second fault at %i s counts only if no renewal has been missed', (at, failedAt) => {
+    [122, [102, 112], 122],
+    [122, [111, 112], 122],
+    [141, [102, 112], 115],
+    [141, [], 115],
+  ])('a second fault at %i s counts unless renewals at %j have stopped', (at, times, failedAt) => {
     const stage = new Stage({ victims: [[0], [0]] });
     const measures = new Measures(stage.observed);
-    for (const time of [102, 112]) stage.at(time).ha.renewed.emit(0);
+    for (const time of times) stage.at(time).ha.renewed.emit(0);
     stage.at(115).faults.began.emit(0);
     stage.at(at).crash(0, 0, true);
     stage.faults.began.emit(1);

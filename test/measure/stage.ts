@@ -254,6 +254,7 @@ export class Stage {
       faultVictims: options.victims ?? [],
       initialLeader: managed ? 0 : -1,
       leaderTtl: managed ? 30 * SECOND : null,
+      leaderCycle: 10 * SECOND,
       recoveryBound: 60 * SECOND,
       postgresVersion: options.version ?? 18,
       warmup: warmup * SECOND,

@@ -83,8 +83,6 @@ export class Failovers {
   private readonly clusters: readonly ClusterState[];
   private etcdLeaderSince: Nanoseconds = -1;
   private readonly renewedAt: Nanoseconds[];
-  /** The time between each server's last two renewals. */
-  private readonly renewalInterval: Nanoseconds[];
   /** When each server last acquired the leader key. */
   private readonly acquiredAt: Nanoseconds[];
   private readonly lastFaultAt: Nanoseconds[];
@@ -105,7 +103,6 @@ export class Failovers {
     });
     const { now } = run.clock;
     this.renewedAt = run.instances.map(() => now);
-    this.renewalInterval = run.instances.map(() => NEVER);
     this.acquiredAt = run.instances.map(() => -1);
     this.lastFaultAt = run.instances.map(() => -1);
     this.closedAt = run.instances.map(() => -1);
@@ -128,7 +125,6 @@ export class Failovers {
       this.keyMoved(this.clusters[cluster]!, at, server);
     });
     ha.renewed.observe((at, server) => {
-      this.renewalInterval[server] = at - this.renewedAt[server]!;
       this.renewedAt[server] = at;
     });
     ha.switchover.observe((_, from, to) => {
@@ -188,7 +184,7 @@ export class Failovers {
     return (
       this.clusterOf(server).holder === server &&
       renewedAt <= this.lastFaultAt[server]! &&
-      at - renewedAt > this.renewalInterval[server]! + LEASE_SLACK
+      at - renewedAt > this.run.leaderCycle + LEASE_SLACK
     );
   }
 

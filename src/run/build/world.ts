@@ -2,6 +2,7 @@
 
 import type { Cluster } from '../../components/component.ts';
 import { clientTargets, endpointsRead, endpointsUsed } from '../../components/endpoints.ts';
+import { cycleOf } from '../../components/failures/catalog.ts';
 import { definitionOf } from '../../components/faults/catalog.ts';
 import { FaultEvents } from '../../faults/events.ts';
 import { addFaults, type EndFault, injectFault, scheduleFaults } from '../../faults/schedule.ts';
@@ -152,6 +153,7 @@ function assemble(
     schedule,
     initialLeader: -1,
     leaderTtl: null,
+    leaderCycle: cycleOf(scenario),
     recoveryBound: recoveryBound(scenario),
     reactionBound: reactionBound(scenario),
     repairBound: repairBound(scenario),
