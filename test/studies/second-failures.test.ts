@@ -57,10 +57,12 @@ describe.each([3, 5, 9, 30])('among %i servers', (size) => {
     expectAllPairs(run, bothAmong(run.scenario.store.members.map(({ host }) => host)));
   });
 
-  test('only the two that may be promoted leave no primary', () => {
-    const servers = cluster(size, (number) => ({ tags: { nofailover: number > 2 } }));
+  test.each([2, 3])('only pg1 and pg%i, which may be promoted, leave no primary', (other) => {
+    const servers = cluster(size, (number) => ({
+      tags: { nofailover: number !== 1 && number !== other },
+    }));
     const run = loaded({ servers, patroni: {}, etcd: { members: ZONES } });
-    expectAllPairs(run, bothAmong(['pg1', 'pg2']));
+    expectAllPairs(run, bothAmong(['pg1', `pg${other}`]));
   });
 
   test('every pair counts once', () => {
@@ -87,4 +89,21 @@ describe.each([1, 2, 8])('among %i shards', (count) => {
   test('either of two zones leaves each shard with one server', () => {
     expect(estimatedPairs(run, areOfOneShard, 'zone') / (2 * count)).toBeCloseTo(1, 2);
   });
+});
+
+test("every pair of a shard counts, although only one shard's standby hosts a pooler", () => {
+  const run = loaded({
+    servers: {
+      pg1: { zone: 'c' },
+      w0: { zone: 'c' },
+      w1: { zone: 'a' },
+      w2: { zone: 'a' },
+      s1: { zone: 'b', standby_of: 'w1' },
+      s2: { zone: 'b', standby_of: 'w2' },
+    },
+    citus: { coordinator: 'pg1', workers: ['w0', 'w1', 'w2'] },
+    pgbouncer: { pool: { host: 's2', server: 'pg1' } },
+  });
+  const primaryOf = (name) => run.scenario.servers.get(name).primary;
+  expectAllPairs(run, (first, second) => primaryOf(first) === primaryOf(second));
 });

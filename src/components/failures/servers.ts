@@ -269,10 +269,16 @@ class ServerSite {
   second(): FailureMode[] {
     if (!this.isPrimary) return [];
     const { symmetry } = this;
-    const standbys = this.peers.map((name) => this.scenario.servers.get(name)!);
+    const cluster = symmetry.clusterOf(this.server);
+    const near = [...this.scenario.servers.values()].filter(
+      (each) => !each.isRemote && symmetry.clusterOf(each) === cluster,
+    );
+    const standbys = near.filter(({ standbyOf }) => standbyOf !== null);
     return representatives(standbys, (each) => symmetry.setOf(each)).flatMap(([first]) => {
       const during = { set: symmetry.setOf(first), fault: { power_off: first.name } };
-      const others = [this.server, ...standbys.filter((each) => each !== first)];
+      const others = [this.scenario.servers.get(first.primary)!, ...standbys].filter(
+        (each) => each !== first && each.primary === first.primary,
+      );
       return representatives(others, (each) => symmetry.ofServer(each)).map(
         ([{ name }, cases]): FailureMode => ({
           id: `host:${first.name}+${name}`,

@@ -53,21 +53,29 @@ export class Symmetry {
 
   /**
    * Names the set of servers whose absence leaves a cluster equally exposed to a second failure. A
-   * failover makes the primary a standby, so it joins one on a similar host, or else the first.
+   * failover makes the primary a standby, so it joins the set of the standby that is most like it.
+   * Left out: the pairs that only a primary unlike all its standbys makes harmful.
    */
   setOf(server: Server): string {
     const { servers } = this.scenario;
     const primary = servers.get(server.primary)!;
-    const signature = JSON.stringify(this.ofServer(primary));
-    const cluster = this.clusters.get(signature) ?? primary.name;
-    this.clusters.set(signature, cluster);
     const standbys = [...servers.values()].filter(
       (each) => each.primary === primary.name && each !== primary && !each.isRemote,
     );
-    const isSimilar = (each: Server) => this.kindsBeside(each) === this.kindsBeside(primary);
-    const absent =
-      server === primary ? (standbys.find(isSimilar) ?? standbys[0] ?? server) : server;
-    return JSON.stringify([cluster, this.kindsBeside(absent), dutiesOf(absent, primary)]);
+    const traitsOf = (each: Server) => [this.kindsBeside(each), ...dutiesOf(each, primary)];
+    const own = traitsOf(server);
+    const likeness = (each: Server) =>
+      traitsOf(each).reduce<number>((rank, trait, i) => 2 * rank + Number(trait === own[i]), 0);
+    const [likest = server] =
+      server === primary ? standbys.sort((a, b) => likeness(b) - likeness(a)) : [];
+    return JSON.stringify([this.clusterOf(server), ...traitsOf(likest)]);
+  }
+
+  /** Names a server's cluster. Clusters with symmetric primaries share the name. */
+  clusterOf({ primary }: Server): string {
+    const signature = JSON.stringify(this.ofServer(this.scenario.servers.get(primary)!));
+    if (!this.clusters.has(signature)) this.clusters.set(signature, primary);
+    return this.clusters.get(signature)!;
   }
 
   /** Returns null for a zone that holds no part of the database. */
@@ -155,10 +163,14 @@ export class NoSymmetry extends Symmetry {
   }
 }
 
-/** Tells whether a standby may be promoted, and whether it may confirm commits. */
-function dutiesOf({ name, tags, isUnmanaged }: Server, primary: Server): unknown {
+/** Tells whether a server may be promoted, and whether it may confirm commits, as a standby. */
+function dutiesOf({ name, tags, isUnmanaged }: Server, primary: Server): boolean[] {
   const listed = parseStandbyNames(primary.settings.synchronous_standby_names);
-  const isListed = !listed.ok || listed.value === null || priorityOf(listed.value, name) > 0;
+  const isListed =
+    name === primary.name ||
+    !listed.ok ||
+    listed.value === null ||
+    priorityOf(listed.value, name) > 0;
   return [!isUnmanaged && !tags.nofailover, isListed && !tags.nosync];
 }
 
