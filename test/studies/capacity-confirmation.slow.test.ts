@@ -69,7 +69,7 @@ test('a capacity that only the steady state confirms comes with that start', asy
 duration: 10h
 hardware: {db: {memory: 4GB, disk: {kind: nvme, iops: 300}}}
 postgresql: {shared_buffers: 512MB, max_wal_size: 128MB}
-servers: {pg1: {}}
+servers: {pg1: {start: {steady: false}}}
 slo: [latency.p99 < 200ms]
 workload:
   pgbench: {scale: 20}
@@ -81,7 +81,9 @@ workload:
   const opening = { ...found.set, duration: '2min' };
   expect((await found.fullRunAt(opening)).verdict).toBe('held');
   // Freshly loaded pages have no space for HOT updates, so the first checkpoints write more.
-  expect((await found.fullRunAt({ ...opening, 'start.steady': false })).verdict).toBe('failed');
+  expect((await found.fullRunAt({ ...opening, 'servers.pg1.start.steady': false })).verdict).toBe(
+    'failed',
+  );
   expect(found.codedWarnings.map(({ text }) => text).join()).toContain('`start.steady: true`');
 });
 

@@ -1,5 +1,6 @@
 /** Turns the probes of one variant into its result. */
 
+import { entriesAt } from '../../components/wiring/values.ts';
 import type { DiskLimit } from '../../hardware/disk.ts';
 import { lastingRate } from '../../hardware/presets/volume.ts';
 import { formatNumber, formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
@@ -16,7 +17,7 @@ import { coverageOf, partialCycleWarnings } from '../baseline/confirmation.ts';
 import { scaleLoad } from '../baseline/load.ts';
 import { strictnessOf } from '../experiments/executor.ts';
 import { hasScheduledEvents, scheduledText } from '../shortcuts/held-peak.ts';
-import type { SimulationRequest } from '../simulator.ts';
+import type { Changes, SimulationRequest } from '../simulator.ts';
 import { isWithinNoise } from '../verdicts/noise.ts';
 import { isDevice } from '../verdicts/utilization.ts';
 import { type Confirmed, passesClearly } from './confirm.ts';
@@ -39,7 +40,7 @@ const CREDITS_EMPTIED =
 
 const STARTED_STEADY =
   'the capacity is that of servers that have long been running, as with `start.steady: true`. ' +
-  'A run from the default start writes more in its first checkpoints, and may fail at this load';
+  "From the scenario's own start, the first checkpoints may write more, and this load may fail";
 
 const NOT_CONFIRMED =
   'the capacity is not confirmed: it comes from short runs with one seed, which leave out ' +
@@ -62,7 +63,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   const screened = capacity ? peak.nearest(capacity.factor) : shown;
   const start = {
     ...(isHeldByCredits(run, limit) && { 'start.burst_credits': 'empty' }),
-    ...(lacksOwnStart(run, confirmed) && { 'start.steady': true }),
+    ...(lacksOwnStart(run, confirmed) && steadyStartOf(run)),
   };
   const ascending = (probes: readonly Judged[]) => [...probes].sort((a, b) => a.factor - b.factor);
   const ofMatch = matchWarnings(run.scenario);
@@ -157,6 +158,15 @@ function lacksOwnStart({ scenario }: Run, confirmed: Confirmed | null): boolean 
     confirmed.passed.some(({ trial }) => coverageOf(trial).cycleSeconds !== null) &&
     [...scenario.servers.values()].some(({ start }) => !start.isSteady)
   );
+}
+
+/** Returns the changes that start all servers in the steady state, whatever their own `start`. */
+function steadyStartOf({ values }: Run): Changes {
+  const own = entriesAt(values, 'servers').filter(
+    ([, server]) => 'steady' in ((server['start'] ?? {}) as object),
+  );
+  const paths = ['start.steady', ...own.map(([name]) => `servers.${name}.start.steady`)];
+  return Object.fromEntries(paths.map((path) => [path, true]));
 }
 
 function confirmationOf(confirmed: Confirmed): CapacityConfirmation {
