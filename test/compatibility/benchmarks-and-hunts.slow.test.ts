@@ -7,7 +7,7 @@ import { Workspace } from '../import/harness.ts';
 import { load } from '../scenario/support.ts';
 import { jsonFields, missingFields, storedResult } from './json-fields.ts';
 
-const RELEASES = ['23b64787', '3895c3f8', '74c2bd89', 'c4b52852'];
+const RELEASES = ['23b64787', '3895c3f8', '74c2bd89', 'c4b52852', '541b534b'];
 
 /** Each stored result, with the exit status and the command that wrote it in each release. */
 const RESULTS: [string, number, string][] = [

@@ -6,6 +6,7 @@ import { readScriptAddress } from '../../src/player/address/script.ts';
 import { readView } from '../../src/player/address/view.ts';
 import { readAddress } from '../../src/player/designs/address.ts';
 import { designForm } from '../../src/player/designs/form.ts';
+import { requested } from '../../src/player/page/changes.ts';
 import { questionOf, readLink } from '../../src/site/editor/link.ts';
 import { applicationToday, readInputs } from '../../src/studies/designs/inputs.ts';
 
@@ -18,6 +19,16 @@ test("the editor's link has its scenario", () => {
 
 test("the player's link has its seed, setting and fault", () => {
   expect(readView(view.link, ['base'])).toMatchObject({ ok: true, sides: view.sides });
+});
+
+test("the player's link ends the user's fault and one of the scenario", () => {
+  const { link, sides } = JSON.parse(read('541b534b/links.json')).view;
+  const opened = readView(link, ['base']);
+  expect(opened).toMatchObject({ ok: true, sides });
+  expect(opened.ok && requested(opened.sides[0].changes)).toEqual({
+    changes: [{ path: 'faults.0.for', value: '1s' }],
+    faults: [{ at: 1, action: { power_off: 'pg1' }, for: 1 }],
+  });
 });
 
 test('the link of a comparison has every input of the form', () => {

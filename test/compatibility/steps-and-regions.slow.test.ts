@@ -15,8 +15,8 @@ const ESTIMATE = 'compare --load 20/s --data 1GB --estimate';
 const LATER: Record<string, string[]> = {
   'steps.json': [],
   'causes.json': ['74c2bd89', 'c4b52852'],
-  'survived.json': ['74c2bd89'],
-  'region.json': ['74c2bd89', 'c4b52852'],
+  'survived.json': ['74c2bd89', '541b534b'],
+  'region.json': ['74c2bd89', 'c4b52852', '541b534b'],
   'own.json': ['74c2bd89'],
 };
 

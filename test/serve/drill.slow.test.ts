@@ -115,6 +115,11 @@ describe.concurrent('a drill', { timeout: 300_000 }, () => {
     context
       .expect(data.halfWritten.some(({ token }) => token === broken))
       .toBe(expected !== 'held');
+
+    if (expected !== 'failed') return;
+    // A row of a drill has the same `data` as the library's result.
+    const [{ result: stored }] = storedResult('541b534b', 'served-drill.json').failures;
+    context.expect(missingFields(jsonFields(stored.data), data)).toEqual([]);
   });
 
   test('charges the cluster with the requests that it has lost', async ({
