@@ -50,7 +50,10 @@ export interface Servers {
 export function resolveServers(context: Context, network: Network, hosts: Hosts): Servers {
   const groups = groupsOf(context);
   const version = versionOf(context, ['postgresql'], context.file.postgresql) ?? DEFAULT_VERSION;
-  const written = readSettings(context, ['postgresql'], context.file.postgresql, version);
+  const { postgresql, servers: declared } = context.file;
+  const isOverridden = (name: string): boolean =>
+    Object.values(declared).every((each) => each.postgresql?.[name] !== undefined);
+  const written = readSettings(context, ['postgresql'], postgresql, version, isOverridden);
   const given = withManagerOverrides(context, ['postgresql'], written);
   const { manager } = context.catalog.managerIn(context.file);
   const common = { ...manager?.defaultSettings?.(context.file), ...given };

@@ -77,13 +77,15 @@ export const DEFAULT_VERSION = NEWEST;
 
 /**
  * Parses a section of GUCs as `postgresql.conf` would. Unknown names are errors, and unmodelled
- * ones are warnings. Formulas are handled by `formulaSettings`.
+ * ones are warnings, unless `isOverridden` says that no server gets the value. Formulas are handled
+ * by `formulaSettings`.
  */
 export function readSettings(
   context: Context,
   path: Path,
   raw: Raw | undefined,
   version: number,
+  isOverridden: (name: string) => boolean = () => false,
 ): Record<string, SettingValue> {
   const settings: Record<string, SettingValue> = {};
   const unmodelled: string[] = [];
@@ -92,8 +94,9 @@ export function readSettings(
   for (const [name, value] of Object.entries(raw ?? {})) {
     if (name === 'version') continue;
     const at = [...path, name];
+    const isUsed = !isOverridden(name);
     if (name.includes('.') && findSetting(name, version) === undefined) {
-      ofExtensions.push(name);
+      if (isUsed) ofExtensions.push(name);
       continue;
     }
     if (written > NEWEST && findSetting(name, version) === undefined) {
@@ -104,7 +107,8 @@ export function readSettings(
     }
     const fact = factOf(context, at, name, version);
     if (fact === undefined) continue;
-    if (!isModelledSetting(fact.name) && !isReadByFault(context, fact.name)) unmodelled.push(name);
+    if (isUsed && !isModelledSetting(fact.name) && !isReadByFault(context, fact.name))
+      unmodelled.push(name);
     const parsed = readValue(context, at, fact, value);
     if (parsed === undefined) continue;
     settings[fact.name] = parsed;
@@ -116,7 +120,7 @@ export function readSettings(
         at,
         'plans are chosen as for 2GB, the most that the planner takes',
       );
-    const price = parsed === false ? NOT_LOST[fact.name] : undefined;
+    const price = isUsed && parsed === false ? NOT_LOST[fact.name] : undefined;
     if (price !== undefined)
       context.findings.omission('model-limit', 'corruption', at, price, { atKey: true });
   }
