@@ -118,29 +118,26 @@ workload:
 };
 
 describe('checkpoint_flush_after', () => {
-  const before = writing('0');
+  const unflushed = [1, 2, 3].map((seed) => writing('0', seed));
+  const [before] = unflushed;
   const after = writing('256kB');
+  /** A run has one checkpoint, so chance decides how much the kernel writes at once. */
+  const medianOf = (figure) => unflushed.map((run) => run[figure]).sort((a, b) => a - b)[1];
 
   test('the load is the published one: 7,726 / 64 transactions a second', () => {
     expect(Math.abs(before.tps / (7726 / 64) - 1)).toBeLessThan(0.1);
     expect(before.requested).toBeGreaterThanOrEqual(1);
   });
 
-  /**
-   * Published: medians of 3.56 and 0.03 s, maxima of 17.7 and 0.6 s, so a factor of at least 30. A
-   * run has one checkpoint, and the kernel may have written all pages just before it ends, so the
-   * test takes the median of three.
-   */
+  /** Published: medians of 3.56 and 0.03 s, maxima of 17.7 and 0.6 s, so a factor of at least 30. */
   test('the fsyncs of a checkpoint find nothing left to write', () => {
-    const all = [before, writing('0', 2), writing('0', 3)].map(({ syncTime }) => syncTime);
-    const median = all.sort((a, b) => a - b)[1]!;
-    expect(median / after.syncTime).toBeGreaterThan(17.7 / 0.6);
+    expect(medianOf('syncTime') / after.syncTime).toBeGreaterThan(17.7 / 0.6);
   });
 
   test('the tenth percentile of throughput at least doubles', () => {
     compare(
       '10th percentile tps, checkpoint_flush_after on / off',
-      after.tenth / before.tenth,
+      after.tenth / medianOf('tenth'),
       2.2,
       above(2),
     );
