@@ -129,7 +129,7 @@ describe('checkpoint_flush_after', () => {
     expect(before.requested).toBeGreaterThanOrEqual(1);
   });
 
-  /** Published: medians of 3.56 and 0.03 s, maxima of 17.7 and 0.6 s, so a factor of at least 30. */
+  /** Published: medians of 3.56 and 0.03 s, and maxima of 17.7 and 0.6 s. */
   test('the fsyncs of a checkpoint find nothing left to write', () => {
     expect(medianOf('syncTime') / after.syncTime).toBeGreaterThan(17.7 / 0.6);
   });

@@ -18,7 +18,7 @@ function loaded(values) {
   return result.runs[0];
 }
 
-/** Returns pg1 and its standbys, in three zones. `more` gives further keys for a server's number. */
+/** Returns pg1 and its standbys, in three zones. `more` gives a server's further keys. */
 function cluster(size, more = (_) => ({})) {
   const serverAt = (i) => ({ zone: ZONES[i % 3], ...(i > 0 && { standby_of: 'pg1' }) });
   const all = Array.from({ length: size }, (_, i) => ({ ...serverAt(i), ...more(i + 1) }));

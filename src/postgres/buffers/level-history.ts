@@ -24,7 +24,7 @@ export const UNAPPLIED: Context = 3;
 export const NO_CONTEXT: Context = 4;
 /** Like UNAPPLIED, for a page that was added to its file while this server was a standby. */
 export const ADDED_BY_PRIMARY: Context = 5;
-/** Like UNAPPLIED, for an older page on a standby, which the change has not brought into a cache. */
+/** Like UNAPPLIED, for an older page on a standby, where a change loads no page. */
 export const CHANGED_BY_PRIMARY: Context = 6;
 const CONTEXTS = 7;
 
