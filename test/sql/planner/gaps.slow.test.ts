@@ -63,8 +63,8 @@ test.each<[script: string, schema: string, gaps: SqlGap[]]>([
   expect(await gapsOf(script.replaceAll('; ', ';\n'), schema)).toEqual(gaps);
 });
 
-test('a routine is read beyond an expression that is not understood', async () => {
-  const body = 'DECLARE v int[]; BEGIN v[(1 = 1)::int] := 2; LOCK t; END';
+test('a routine is read beyond an expression whose value is unknown, and dynamic SQL', async () => {
+  const body = "DECLARE n int; BEGIN n := count(*) FROM t; EXECUTE 'SELECT 1'; LOCK t; END";
   const gaps = await gapsOf('CALL p()', procedure(body));
   expect(gaps).toEqual(expect.arrayContaining(['work', 'waits']));
 });
