@@ -102,6 +102,7 @@ export const highAvailability: Component<Sections, HaFields> = {
         initialLeader: leaders[0]!,
         otherLeaders: leaders.slice(1),
         leaderTtl: manager.leaderKey?.(spec).ttl ?? null,
+        leaderCycle: manager.leaderKey?.(spec).renewal ?? null,
       },
     };
   },

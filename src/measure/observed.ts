@@ -395,8 +395,8 @@ export interface Observed {
   readonly otherLeaders?: readonly number[];
   /** The leader key's TTL; null for an HA manager that detects failure without a lease. */
   readonly leaderTtl: Nanoseconds | null;
-  /** The period at which the HA manager renews its key or checks the primary. */
-  readonly leaderCycle: Nanoseconds;
+  /** The period at which the HA manager renews its leader key; null without a lease. */
+  readonly leaderCycle: Nanoseconds | null;
   /** The time allowed after the last fault for writes and replication to recover. */
   readonly recoveryBound: Nanoseconds;
   /** The part of it in which the old primary may still run undisturbed; by default all of it. */

@@ -169,6 +169,20 @@ describe('phases of a failover', () => {
     expect(measures.finish().failovers[0].failedAt).toBe(failedAt * SECOND);
   });
 
+  it.each([
+    [2, 38, 31],
+    [60, 58, 58],
+  ])('without a lease, checks every %i s decide whether one is missed', (period, at, failedAt) => {
+    const stage = new Stage({ victims: [[0], [0]] });
+    const measures = new Measures({ ...stage.observed, leaderTtl: null, leaderCycle: null });
+    for (const time of [130 - period, 130]) stage.at(time).ha.renewed.emit(0);
+    stage.at(131).faults.began.emit(0);
+    stage.at(100 + at).crash(0, 0, true);
+    stage.faults.began.emit(1);
+    stage.at(200).ha.leaderKey.emit(1);
+    expect(measures.finish().failovers[0].failedAt).toBe((100 + failedAt) * SECOND);
+  });
+
   it('a crash from which the leader has recovered does not date a later failover', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);

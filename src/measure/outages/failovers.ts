@@ -83,6 +83,8 @@ export class Failovers {
   private readonly clusters: readonly ClusterState[];
   private etcdLeaderSince: Nanoseconds = -1;
   private readonly renewedAt: Nanoseconds[];
+  /** When the HA manager last found each server healthy, and how long after the previous time. */
+  private readonly checks: { readonly at: Nanoseconds; readonly gap: Nanoseconds }[] = [];
   /** When each server last acquired the leader key. */
   private readonly acquiredAt: Nanoseconds[];
   private readonly lastFaultAt: Nanoseconds[];
@@ -125,6 +127,8 @@ export class Failovers {
       this.keyMoved(this.clusters[cluster]!, at, server);
     });
     ha.renewed.observe((at, server) => {
+      const last = this.checks[server];
+      this.checks[server] = { at, gap: last ? at - last.at : NEVER };
       this.renewedAt[server] = at;
     });
     ha.switchover.observe((_, from, to) => {
@@ -178,13 +182,17 @@ export class Failovers {
     return !this.isOpen[server] && since <= closedAt && closedAt < at;
   }
 
-  /** Whether the server leads, and is overdue with the first renewal since its last fault. */
+  /**
+   * Whether the server leads, and is overdue with the first renewal since its last fault. Without a
+   * lease, the renewals are health checks, whose period is that of the last two.
+   */
   private hasMissedRenewal(server: number, at: Nanoseconds): boolean {
     const renewedAt = this.renewedAt[server]!;
+    const period = this.run.leaderCycle ?? this.checks[server]?.gap ?? NEVER;
     return (
       this.clusterOf(server).holder === server &&
       renewedAt <= this.lastFaultAt[server]! &&
-      at - renewedAt > this.run.leaderCycle + LEASE_SLACK
+      at - renewedAt > period + LEASE_SLACK
     );
   }
 

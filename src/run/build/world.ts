@@ -2,7 +2,6 @@
 
 import type { Cluster } from '../../components/component.ts';
 import { clientTargets, endpointsRead, endpointsUsed } from '../../components/endpoints.ts';
-import { cycleOf } from '../../components/failures/catalog.ts';
 import { definitionOf } from '../../components/faults/catalog.ts';
 import { FaultEvents } from '../../faults/events.ts';
 import { addFaults, type EndFault, injectFault, scheduleFaults } from '../../faults/schedule.ts';
@@ -153,7 +152,7 @@ function assemble(
     schedule,
     initialLeader: -1,
     leaderTtl: null,
-    leaderCycle: cycleOf(scenario),
+    leaderCycle: null,
     recoveryBound: recoveryBound(scenario),
     reactionBound: reactionBound(scenario),
     repairBound: repairBound(scenario),
