@@ -1,5 +1,6 @@
 import type { Declared, GapKind } from '../measure/uncertainty/gaps.ts';
 import type { OmissionCode, ScenarioWarningCode, Warning } from '../measure/warnings.ts';
+import type { Effect, Evidence } from '../unmodelled/effects.ts';
 
 /** An error or warning in a scenario, with its location. */
 export interface Problem {
@@ -51,6 +52,8 @@ interface Coded {
   readonly code: ScenarioWarningCode;
   /** For `not-sold`: why the hardware cannot be bought. */
   readonly objection?: string;
+  /** For a gap: what a run must have done for it to matter. */
+  readonly evidence?: Evidence;
 }
 
 /** The codes of the warnings that need not declare a gap. */
@@ -105,6 +108,13 @@ export function omissions(code: OmissionCode, findings: readonly Omission[]): Wa
   return findings.map((each) => ({ ...each, code }));
 }
 
+/** Returns the fields by which a warning declares an effect. */
+export function declaring(effect: Effect): { gap: Declared; evidence?: Evidence } {
+  if (effect.gap === 'none') return { gap: 'none' };
+  const { gap, ...evidence } = effect;
+  return { gap, ...(Object.keys(evidence).length > 0 && { evidence }) };
+}
+
 /** The gaps that a tool's unmodelled settings leave. A setting that is absent leaves none. */
 export type SettingGaps = Readonly<Record<string, GapKind | ((value: unknown) => Declared)>>;
 
@@ -136,12 +146,14 @@ export function groupByGap<Each>(
 /** Maps a warning to its source location, and keeps its code and data. */
 export function locateWarning(
   locate: (finding: Finding) => Problem,
-  { code, gap = 'none', objection, guessedFor, guesses, isUnsimulated, ...finding }: WarningFinding,
+  warning: WarningFinding,
 ): ScenarioWarning {
+  const { code, gap = 'none', evidence, objection, ...rest } = warning;
+  const { guessedFor, guesses, isUnsimulated, ...finding } = rest;
   return {
     ...locate(finding),
     code,
-    ...(gap !== 'none' && { gap }),
+    ...(gap !== 'none' && { gap, ...(evidence && { evidence }) }),
     ...(objection === undefined ? {} : { objection }),
     ...(guessedFor && { isGuess: true }),
     ...(isUnsimulated && { isUnsimulated }),

@@ -3,7 +3,7 @@ import { importsOf, type SourceFile } from './source.ts';
 
 /** The folders of `src`, lowest first. A folder imports only from those before it. */
 export const LAYERS = [
-  ...['kernel', 'hardware', 'storage', 'postgres', 'replication', 'ha', 'routing'],
+  ...['kernel', 'unmodelled', 'hardware', 'storage', 'postgres', 'replication', 'ha', 'routing'],
   ...['pooling', 'caching', 'serverless', 'sharding', 'faults', 'workload'],
   ...['platform', 'sql/parse', 'sql/script', 'sql/compile', 'sql/planner'],
   ...['measure', 'scenario', 'components', 'run', 'studies'],

@@ -125,7 +125,7 @@ describe('Patroni and etcd', () => {
     expect(
       warnings(minimal('patroni: {scope: batman, postgresql: {use_pg_rewind: true}}')),
     ).toEqual([
-      expect.stringContaining('patroni.scope: is recognized but not modelled, so it has no effect'),
+      expect.stringContaining('patroni.scope: is not modelled, and has no effect'),
     ]);
   });
 
@@ -237,7 +237,7 @@ describe('settings of PostgreSQL', () => {
 
   test('a known setting that the model does not use is a warning', () => {
     expect(warnings(minimal('postgresql: {log_hostname: on}'))).toEqual([
-      'x.yaml:3:14: postgresql.log_hostname: is recognized but not modelled, so it has no effect',
+      'x.yaml:3:14: postgresql.log_hostname: is not modelled, and has no effect: it changes no result',
     ]);
     expect(warnings(minimal('postgresql: {citus.shard_count: 32}')).join()).toContain(
       "an extension's setting",

@@ -2,6 +2,7 @@
  * A gap is something that pgherd knows it has not simulated or counted. The place that leaves it
  * out declares its kind, and the judge passes no requirement that it could break.
  */
+import type { Evidence, GapKind } from '../../unmodelled/effects.ts';
 import type { Concern } from '../meaning.ts';
 
 /** Whether the simulated figures are too good, too bad, or wrong in an unknown direction. */
@@ -66,21 +67,19 @@ const EFFECTS = {
     concerns: [...new Set([...OF_WORK, ...OF_FAILOVERS, ...OF_COMMITS, ...OF_READS])],
     direction: 'unknown',
   },
-} as const satisfies Record<string, Effect>;
+} as const satisfies Record<GapKind, Effect>;
 
-export type GapKind = keyof typeof EFFECTS;
+export type { GapKind };
 
 /** What a place that skips or ignores something must declare. */
 export type Declared = GapKind | 'none';
 
-export interface Gap extends Effect {
+export interface Gap extends Effect, Evidence {
   /** The key or object that it is about, by which `accept_gaps` names it. */
   readonly subject: string;
   readonly kind: GapKind;
   /** A clause that says what is missing, and often how to supply it. */
   readonly text: string;
-  /** The factor by which the real figures differ at most; absent if that is unknown. */
-  readonly factor?: number;
   /** Set if it arose during a run, and was not known from the scenario. */
   readonly isOfRun?: true;
   /** Set if it is about the scenario's own duration and faults, which studies and hunts replace. */

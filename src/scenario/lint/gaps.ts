@@ -66,6 +66,7 @@ export function gapsOf(
       const isOfWorkload = code === 'approximated-sql' || /^(?:workload\.|the )/.test(what);
       return {
         ...gapOf(gap, what, gapText(warning)),
+        ...warning.evidence,
         ...(code === 'outside-run' && { isOfTimeline: true }),
         ...(isOfWorkload && { isOfWorkload }),
       };

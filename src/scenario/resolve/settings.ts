@@ -1,4 +1,3 @@
-import type { Declared } from '../../measure/uncertainty/gaps.ts';
 import {
   defaultSettings,
   findSetting,
@@ -21,13 +20,14 @@ import { INCLUDES } from '../../postgres/guc/settings-text.ts';
 import { PLANNER_WORK_MEM_LIMIT } from '../../sql/compile/settings.ts';
 import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../sql/script/planner-settings.ts';
 import type { Machine } from '../model.ts';
-import { type Finding, groupByGap, listed, type Path } from '../problem.ts';
+import { type Finding, listed, type Path } from '../problem.ts';
 import { keyHint } from '../schema/unknown-keys.ts';
 import { vocabularyOf } from '../schema/vocabulary.ts';
 import { nearest } from '../suggest.ts';
 import { unitMeant, withUnitSpelled } from '../units.ts';
 import type { Context } from './context.ts';
-import { gapOfSetting } from './unmodelled-settings.ts';
+import { warnOfEach } from './ignored-settings.ts';
+import { asEffect, gapOfSetting } from './unmodelled-settings.ts';
 
 const FOR_PLANS: ReadonlySet<string> = new Set([...PLANNER_SETTINGS, PLAN_CACHE_MODE]);
 
@@ -126,44 +126,14 @@ export function readSettings(
   }
   warnUnmodelled(context, path, unmodelled, settings, version);
   warnOfEach(context, path, ofExtensions, {
-    one: "is an extension's setting and is not modelled, so it has no effect",
     many: (names) => `settings of extensions are not modelled: ${listed(prefixesOf(names))}`,
-    gapOf: (name) => gapOfSetting(name, raw?.[name]),
+    effectOf: (name) => asEffect(gapOfSetting(name, raw?.[name])),
   });
   return settings;
 }
 
 function prefixesOf(names: readonly string[]): string[] {
   return [...new Set(names.map((name) => `${name.split('.')[0]}.*`))];
-}
-
-/** More ignored names than this in one section share one warning. */
-const MOST_SINGLE_WARNINGS = 3;
-
-/** What to say of ignored settings, and the gap that each leaves. */
-interface Ignoring {
-  readonly one: string;
-  /** Follows their count. */
-  many(names: readonly string[]): string;
-  gapOf(name: string): Declared | undefined;
-}
-
-/** Warns of each ignored name, or once of all those that leave no gap. */
-export function warnOfEach(
-  { findings }: Context,
-  path: Path,
-  names: readonly string[],
-  { one, many, gapOf }: Ignoring,
-): void {
-  for (const [gap, own] of groupByGap(names, gapOf)) {
-    const why = gap === 'none' ? one : 'is not modelled, although it affects the real system';
-    if (gap === 'none' && own.length > MOST_SINGLE_WARNINGS) {
-      const more = { what: path.join('.'), atKey: true };
-      findings.omission('ignored-key', gap, [...path, own[0]], `${own.length} ${many(own)}`, more);
-    } else
-      for (const name of own)
-        findings.omission('ignored-key', gap, [...path, name], why, { atKey: true });
-  }
 }
 
 /** Logging, files, locales and the like: named last, as they hardly affect performance. */
@@ -183,13 +153,13 @@ function warnUnmodelled(
       .filter((name) => settings[name] !== defaults[name])
       .sort((a, b) => Number(HOUSEKEEPING.test(a)) - Number(HOUSEKEEPING.test(b)));
   warnOfEach(context, path, names, {
-    one: 'is recognized but not modelled, so it has no effect',
     many: (own) => {
       const changed = changedOf(own);
       const which = changed.length === 0 ? 'all have their default' : `changed: ${listed(changed)}`;
       return `settings are recognized but not modelled; ${which}`;
     },
-    gapOf: (name) => changedOf([name]).map((each) => gapOfSetting(each, settings[each]))[0],
+    effectOf: (name) =>
+      asEffect(changedOf([name]).map((each) => gapOfSetting(each, settings[each]))[0] ?? 'none'),
   });
 }
 

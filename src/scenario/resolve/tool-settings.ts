@@ -4,7 +4,8 @@ import type { Declared } from '../../measure/uncertainty/gaps.ts';
 import { parseSetting, type SettingFact, type SettingValue } from '../../postgres/guc/settings.ts';
 import { gapIn, listed, type SettingGaps } from '../problem.ts';
 import type { Context } from './context.ts';
-import { warnOfEach } from './settings.ts';
+import { warnOfEach } from './ignored-settings.ts';
+import { asEffect } from './unmodelled-settings.ts';
 
 type Given = Readonly<Record<string, unknown>>;
 
@@ -47,9 +48,8 @@ export function warnUnused(
     });
   const others = present.filter((name) => elsewhere[name] === undefined);
   warnOfEach(context, path, others, {
-    one: 'is recognized but not modelled, so it has no effect',
     many: (names) => `settings are recognized but not modelled: ${listed(names)}`,
-    gapOf,
+    effectOf: (name) => asEffect(gapOf(name)),
   });
 }
 

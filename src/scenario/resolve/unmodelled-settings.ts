@@ -1,5 +1,10 @@
 /** Tells which of PostgreSQL's unmodelled settings leave a gap. Most change no result. */
 import type { Declared } from '../../measure/uncertainty/gaps.ts';
+import { type Effect, harmless } from '../../unmodelled/effects.ts';
+
+export function asEffect(gap: Declared): Effect {
+  return gap === 'none' ? harmless('it changes no result') : { gap };
+}
 
 /** The gaps that these settings leave at any value but their default. */
 const WHEN_CHANGED: Readonly<Record<string, Declared>> = {
