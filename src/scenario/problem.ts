@@ -1,6 +1,6 @@
 import type { Declared, GapKind } from '../measure/uncertainty/gaps.ts';
 import type { OmissionCode, ScenarioWarningCode, Warning } from '../measure/warnings.ts';
-import type { Effect, Evidence } from '../unmodelled/effects.ts';
+import type { Evidence } from '../unmodelled/effects.ts';
 
 /** An error or warning in a scenario, with its location. */
 export interface Problem {
@@ -62,6 +62,7 @@ export type PlainCode = Exclude<ScenarioWarningCode, OmissionCode>;
 /** A finding about something that is skipped or ignored. */
 export interface Omission extends Finding {
   readonly gap: Declared;
+  readonly evidence?: Evidence;
 }
 
 export type WarningFinding = WarningDetails &
@@ -108,12 +109,7 @@ export function omissions(code: OmissionCode, findings: readonly Omission[]): Wa
   return findings.map((each) => ({ ...each, code }));
 }
 
-/** Returns the fields by which a warning declares an effect. */
-export function declaring(effect: Effect): { gap: Declared; evidence?: Evidence } {
-  if (effect.gap === 'none') return { gap: 'none' };
-  const { gap, ...evidence } = effect;
-  return { gap, ...(Object.keys(evidence).length > 0 && { evidence }) };
-}
+export { declaring } from '../unmodelled/effects.ts';
 
 /** The gaps that a tool's unmodelled settings leave. A setting that is absent leaves none. */
 export type SettingGaps = Readonly<Record<string, GapKind | ((value: unknown) => Declared)>>;

@@ -1,5 +1,6 @@
 /** What an import did not read or had to leave out, as a scenario stores it for the judge. */
 import type { Warning } from '../measure/warnings.ts';
+import type { Quantity } from '../unmodelled/effects.ts';
 
 /**
  * `loss`: the commits that a single failure loses. `downtime`: its downtime, a split brain, and
@@ -24,6 +25,9 @@ export interface Unread {
   readonly affects: readonly Outcome[];
   /** The outcomes that it could also make better; default all that it affects. */
   readonly improves?: readonly Outcome[];
+  /** It matters only to a run in which this quantity is above `above`, which defaults to 0. */
+  readonly when?: Quantity;
+  readonly above?: number;
   /** The part of the server's time that is missing, if it is known. It bounds the error. */
   readonly share?: number;
   /** Set if it is about the clients, and so remains when a design replaces the cluster. */

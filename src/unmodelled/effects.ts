@@ -1,43 +1,39 @@
 /** The effects that input has on a verdict when the model does not simulate it. */
 
 /** `measure/uncertainty/gaps.ts` says which requirements each kind could break. */
-export type GapKind =
-  | 'work'
-  | 'write-back'
-  | 'plan'
-  | 'overstated'
-  | 'waits'
-  | 'errors'
-  | 'conflicts'
-  | 'staleness'
-  | 'lag'
-  | 'space'
-  | 'cost'
-  | 'delay'
-  | 'failover'
-  | 'durability'
-  | 'corruption'
-  | 'wiring'
-  | 'anything';
+export const GAP_KINDS = [
+  ...(['work', 'write-back', 'plan', 'overstated', 'waits', 'errors', 'conflicts'] as const),
+  ...(['staleness', 'lag', 'space', 'cost', 'delay', 'failover', 'durability'] as const),
+  ...(['management', 'corruption', 'wiring', 'anything'] as const),
+] as const;
+
+export type GapKind = (typeof GAP_KINDS)[number];
 
 /** The quantities of a run that can close a gap. `run/judge/gap-evidence.ts` measures them. */
-export type Quantity =
-  /** The faults that were injected. */
-  | 'faults'
-  /** The promotions that were made or could have been attempted. */
-  | 'promotions'
-  /** The statements that failed. */
-  | 'errors'
-  /** The transactions that wrote. */
-  | 'writes'
-  /** The bytes of all temporary files. */
-  | 'temporaryBytes'
-  /** The bytes of WAL that one server wrote. */
-  | 'walBytes'
-  /** The age that a snapshot can have reached, in seconds. */
-  | 'snapshotSeconds'
-  /** The most connections that the clients can have opened in one second. */
-  | 'connectionRate';
+export const QUANTITIES = [
+  // The faults that were injected, and the failures that arose without one.
+  'faults',
+  'promotions',
+  // The attempts at a transaction that failed.
+  'errors',
+  // The transactions that wrote.
+  'writes',
+  // The bytes of all temporary files.
+  'temporaryBytes',
+  // The most bytes of WAL that one server wrote.
+  'walBytes',
+  // The age that a snapshot can have reached.
+  'snapshotSeconds',
+  // The most connections that the clients can have opened in one second.
+  'connectionRate',
+] as const;
+
+export type Quantity = (typeof QUANTITIES)[number];
+
+/** Whether a quantity counts what happens when a part fails, and not what the load does. */
+export function followsFault(quantity: Quantity): boolean {
+  return quantity === 'faults' || quantity === 'promotions';
+}
 
 /** A gap with a condition matters only to a run in which the quantity is above the limit. */
 export interface Condition {
@@ -50,7 +46,7 @@ export interface Evidence {
   readonly when?: Condition;
   /** The factor by which the real figures differ at most; absent if that is unknown. */
   readonly factor?: number;
-  /** The CPU time that each statement takes in addition, at most. It gives the factor. */
+  /** The most CPU time that each statement takes in addition. It bounds the added queueing. */
   readonly secondsPerStatement?: number;
 }
 
@@ -75,4 +71,11 @@ export function harmless(because: string): Harmless {
 /** Returns a gap that matters only to a run in which `quantity` is above `limit`. */
 export function gapWhen(gap: GapKind, quantity: Quantity, limit = 0): GapEffect {
   return { gap, when: { quantity, above: limit } };
+}
+
+/** Returns the fields by which a warning declares an effect. */
+export function declaring(effect: Effect): { gap: Effect['gap']; evidence?: Evidence } {
+  if (effect.gap === 'none') return { gap: 'none' };
+  const { gap, ...evidence } = effect;
+  return { gap, ...(Object.keys(evidence).length > 0 && { evidence }) };
 }

@@ -1,22 +1,25 @@
 /** The rule for all that an import leaves over: its kind tells which verdicts it could change. */
-import { OUTCOMES, type Unread } from '../../scenario/unread.ts';
+import { LOAD_OUTCOMES, OUTCOMES, type Unread } from '../../scenario/unread.ts';
+import type { GapEffect, GapKind } from '../../unmodelled/effects.ts';
+
+type Reach = Pick<Unread, 'affects' | 'improves' | 'when' | 'workload'>;
 
 /** Only synchronous replication keeps a failover from losing commits, so few kinds improve that. */
 const REACH = {
   /** A server that the scenario lacks, or a member's file or tags that match no server. */
-  member: { affects: ['loss', 'downtime'], improves: ['downtime'] },
+  member: { affects: ['loss', 'downtime'], improves: ['downtime'], when: 'faults' },
   /** A hook or an option that decides whether a standby is promoted, and which one. */
-  promotion: { affects: ['loss', 'downtime'], improves: ['downtime'] },
+  promotion: { affects: ['loss', 'downtime'], improves: ['downtime'], when: 'faults' },
   /** A proxy, a backend, a pooler or an address through which clients may connect. */
   route: { affects: ['downtime'] },
   /** A probe, a restart rule or a part of the DCS, which decides how soon writes resume. */
-  recovery: { affects: ['downtime'] },
+  recovery: { affects: ['downtime'], when: 'faults' },
   /** Something that may stop writes, and is not counted on to shorten an outage. */
   outage: { affects: ['downtime'], improves: [] },
   /** Something that can only weaken the commits of a session. */
   session: { affects: ['loss'], improves: [] },
   /** A server that may not have the copy of the data on which the scenario counts. */
-  replica: { affects: ['loss', 'downtime'], improves: [] },
+  replica: { affects: ['loss', 'downtime'], improves: [], when: 'faults' },
   /** Something that can make any outcome worse, and none better. */
   hazard: { affects: OUTCOMES, improves: [] },
   /** A further backup, which can only help. */
@@ -49,7 +52,7 @@ const REACH = {
   aborts: { affects: ['errors'], workload: true },
   /** A weaker synchronous_commit of the clients. */
   commits: { affects: ['loss'], improves: [], workload: true },
-} as const satisfies Record<string, Pick<Unread, 'affects' | 'improves' | 'workload'>>;
+} as const satisfies Record<string, Reach>;
 
 export type LeftoverKind = keyof typeof REACH;
 
@@ -72,4 +75,34 @@ const DESCRIBE = 'describe its effect in the scenario and delete its entry in `u
 /** Returns the entry of the scenario's `unread` section for a leftover. */
 export function unreadLeftover({ kind, fix = DESCRIBE, ...leftover }: Leftover): Unread {
   return { ...leftover, ...REACH[kind], fix };
+}
+
+/** The reach that an entry of `unread` needs to cover each kind of gap. */
+const OF_GAPS: Readonly<Record<GapKind, Reach>> = {
+  work: REACH.tuning,
+  'write-back': REACH.tuning,
+  plan: { affects: ['plan'] },
+  overstated: { affects: ['plan'] },
+  waits: REACH.queue,
+  errors: REACH.limit,
+  conflicts: REACH.limit,
+  staleness: { affects: ['lag'] },
+  lag: { affects: ['lag'] },
+  space: REACH.slot,
+  cost: { affects: [] },
+  delay: { ...REACH.recovery, improves: [] },
+  failover: REACH.recovery,
+  durability: REACH.session,
+  management: REACH.promotion,
+  corruption: { ...REACH.hazard, when: 'faults' },
+  wiring: REACH.route,
+  anything: { affects: [...OUTCOMES, ...LOAD_OUTCOMES.filter((each) => each !== 'plan')] },
+};
+
+/** Returns the entry of the scenario's `unread` section for a key that a `KeyTable` calls a gap. */
+export function unreadOfEffect(
+  { gap, when }: GapEffect,
+  { fix = DESCRIBE, ...key }: Omit<Leftover, 'kind'>,
+): Unread {
+  return { ...key, ...OF_GAPS[gap], ...(when && { when: when.quantity, above: when.above }), fix };
 }

@@ -13,7 +13,8 @@ export function unreadSection(all: readonly Unread[]): DraftMap {
     const before = distinct.get(each.what)?.share ?? 0;
     distinct.set(each.what, each.share ? { ...each, share: before + each.share } : each);
   }
-  for (const { name, what, fix, affects, improves, share, workload } of distinct.values()) {
+  for (const entry of distinct.values()) {
+    const { name, what, fix, affects, improves, when, above, share, workload } = entry;
     const stem = scenarioName(name);
     let key = stem;
     for (let number = 2; entries.has(key); number++) key = `${stem}_${number}`;
@@ -22,6 +23,8 @@ export function unreadSection(all: readonly Unread[]): DraftMap {
       fix: printable(fix),
       affects: [...affects],
       ...(improves && { improves: [...improves] }),
+      ...(when && { when }),
+      ...(above ? { above } : {}),
       ...(share !== undefined && { share: Math.min(1, Number(share.toPrecision(SHARE_DIGITS))) }),
       ...(workload && { workload }),
     });

@@ -54,6 +54,12 @@ const EFFECTS = {
   failover: { concerns: OF_FAILOVERS, direction: 'optimistic', needsFault: true },
   /** A real fault can lose more commits. */
   durability: { concerns: OF_COMMITS, direction: 'optimistic', needsFault: true },
+  /** The real HA manager may decide otherwise after a fault, and so may also lose more. */
+  management: {
+    concerns: [...OF_FAILOVERS, ...OF_COMMITS],
+    direction: 'optimistic',
+    needsFault: true,
+  },
   /** A real fault can leave a server unusable. */
   corruption: {
     concerns: [...OF_COMMITS, ...OF_OUTAGES, 'recovery'],

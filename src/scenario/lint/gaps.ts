@@ -1,6 +1,7 @@
 /** Collects the gaps that are known before a scenario runs. */
 
 import { type Gap, type GapKind, gapOf, unaccepted } from '../../measure/uncertainty/gaps.ts';
+import { followsFault } from '../../unmodelled/effects.ts';
 import type { Scenario } from '../model.ts';
 import { problemText, type ScenarioWarning, type WarningFinding } from '../problem.ts';
 import { plannedNames } from '../resolve/workload/plans.ts';
@@ -78,13 +79,15 @@ export function gapsOf(
 /** The missing shares of the load add up, so their sum bounds the error of each. */
 function unreadGaps(entries: readonly Unread[], scenario: Scenario): Gap[] {
   const missing = entries.reduce((sum, { share = 0 }) => sum + share, 0);
-  return entries.flatMap(({ name, what, fix, affects, share, workload }) =>
+  return entries.flatMap(({ name, what, fix, affects, when, above = 0, share, workload }) =>
     affects.flatMap((outcome): Gap | [] => {
-      const kind = OF_UNREAD[outcome];
+      const isOfFailure = outcome === 'downtime' && when !== undefined && followsFault(when);
+      const kind = isOfFailure ? 'failover' : OF_UNREAD[outcome];
       if (kind === null || (kind === 'plan' && isEveryStatementFitted(scenario))) return [];
       const isBounded = kind === 'work' && share !== undefined && missing < 1;
       return {
         ...gapOf(kind, `unread.${name}`, `${what}; ${fix}`),
+        ...(when && { when: { quantity: when, above } }),
         ...(isBounded && { factor: 1 / (1 - missing) }),
         ...(workload && { isOfWorkload: true }),
       };
@@ -99,7 +102,7 @@ function gapText(warning: ScenarioWarning): string {
 
 /** Whether a gap is an import's doubt about lost commits or downtime, which a drill applies. */
 export function isUnread({ subject, kind }: Gap): boolean {
-  return subject.startsWith('unread.') && (kind === OF_UNREAD.loss || kind === OF_UNREAD.downtime);
+  return subject.startsWith('unread.') && ['durability', 'failover', 'wiring'].includes(kind);
 }
 
 /**

@@ -12,8 +12,12 @@ export function scriptWarnings(scenario: Scenario, scripts = readScripts(scenari
     if (!parsed.ok || spec?.kind !== 'script') return [];
     const path = ['workload', 'transactions', name, ...(spec.isNested ? ['script'] : [])];
     const warnings = [...parsed.program.warnings, ...idleReleases(scenario, name, parsed.program)];
-    return warnings.flatMap((warning) =>
-      scriptFindings(path, [warning]).map((finding) => ({ gap: warning.gap, ...finding })),
+    return warnings.flatMap(({ gap, evidence, ...warning }) =>
+      scriptFindings(path, [warning]).map((each) => ({
+        gap,
+        ...(evidence && { evidence }),
+        ...each,
+      })),
     );
   });
 }

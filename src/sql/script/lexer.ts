@@ -1,4 +1,6 @@
 /** The lexer for both SQL (scan.l) and pgbench's expressions (exprscan.l). */
+
+import type { Effect } from '../../unmodelled/effects.ts';
 import { RESERVED } from '../parse/keywords.ts';
 import { Refusal, type ScriptWarning, type SqlGap, warningAt } from './problem.ts';
 
@@ -229,7 +231,7 @@ export class Tokens {
   }
 
   /** Records a warning about this command; the scenario reports it at the token's position. */
-  warn(at: Pick<Token, 'offset' | 'text'>, why: string, gap: SqlGap): void {
+  warn(at: Pick<Token, 'offset' | 'text'>, why: string, gap: SqlGap | Effect): void {
     this.warnings.push(warningAt(at, why, gap));
   }
 

@@ -1,3 +1,5 @@
+import { declaring, type Effect, type Evidence, GAP_KINDS } from '../../unmodelled/effects.ts';
+
 /** An error in a script, with its location. */
 export interface ScriptProblem {
   /** The character offset in the script. */
@@ -32,22 +34,8 @@ export class Refusal extends Error implements ScriptProblem {
   }
 }
 
-export const SQL_GAPS = [
-  // A guess or an assumed value, or an error too small to decide a sensible limit.
-  'none',
-  // Postgres does work that the run does not (CPU, I/O, WAL, sleeping), so figures are too good.
-  'work',
-  // The simulated work differs in an unknown direction.
-  'plan',
-  // The run does work that Postgres does not.
-  'overstated',
-  // Postgres would have lock waits or deadlocks that the run does not.
-  'waits',
-  // Statements that succeed in the run would fail in Postgres.
-  'errors',
-  // Something that decides whether commits survive is ignored.
-  'durability',
-] as const;
+/** `none` is for a guess or an assumed value, or an error too small to decide a sensible limit. */
+export const SQL_GAPS = ['none', ...GAP_KINDS] as const;
 
 /**
  * How a run differs from Postgres where SQL is skipped, simplified or guessed. A requirement that
@@ -58,12 +46,14 @@ export type SqlGap = (typeof SQL_GAPS)[number];
 /** A located warning: the script runs, but the model ignores or guesses something here. */
 export interface ScriptWarning extends ScriptProblem {
   readonly gap: SqlGap;
+  readonly evidence?: Evidence;
 }
 
 export function warningAt(
   at: { readonly offset: number; readonly text: string },
   why: string,
-  gap: SqlGap,
+  gap: SqlGap | Effect,
 ): ScriptWarning {
-  return { offset: at.offset, token: at.text, why, candidates: [], gap };
+  const declared = typeof gap === 'string' ? { gap } : declaring(gap);
+  return { offset: at.offset, token: at.text, why, candidates: [], ...declared };
 }
