@@ -1,0 +1,107 @@
+/**
+ * The fields of a Cluster's `spec` that the model does not read, by their dotted paths.
+ *
+ * Source: CloudNativePG 1.30, api/v1/cluster_types.go.
+ */
+import { type Effect, gapWhen, harmless } from './effects.ts';
+import { effectOfHba } from './hba.ts';
+import { KeyTable, whenOn } from './key-table.ts';
+import {
+  ACCESS,
+  CREATION,
+  FAILOVER,
+  LOGGING,
+  NAME,
+  OF_MANAGER,
+  unlessDefault,
+  whenBelow,
+  whenMatching,
+} from './tool-rules.ts';
+
+/** The operator puts its own lines around those of the manifest. */
+function effectOfOwnHba(lines: unknown): Effect {
+  const around = ['hostssl replication streaming_replica all cert', 'host all all all md5'];
+  return effectOfHba(lines === undefined ? lines : [around[0], lines ?? [], around[1]].flat());
+}
+
+export const CLOUDNATIVE_PG_KEYS = new KeyTable(OF_MANAGER, [
+  [NAME, 'description inheritedMetadata'],
+  [LOGGING, 'monitoring logLevel'],
+  [CREATION, 'bootstrap'],
+  [
+    harmless("the scenario's `servers` say which servers exist and where they run"),
+    'instances affinity topologySpreadConstraints schedulerName priorityClassName',
+  ],
+  [harmless("the scenario's `version` gives the release"), 'imageName imageCatalogRef'],
+  [harmless("the scenario's `backup` describes the backups"), 'backup plugins'],
+  [harmless('it only lists servers that other fields refer to'), 'externalClusters'],
+  [
+    ACCESS,
+    `superuserSecret enableSuperuserAccess certificates imagePullSecrets postgresUID postgresGID
+    serviceAccountTemplate serviceAccountName seccompProfile podSecurityContext securityContext
+    podSelectorRefs postgresql.pg_ident postgresql.enableAlterSystem`,
+  ],
+  [
+    harmless("it only supplies the container's image, files or environment"),
+    `imagePullPolicy env envFrom projectedVolumeTemplate ephemeralVolumeSource
+    ephemeralVolumesSizeLimit`,
+  ],
+  [
+    harmless('it applies only to a rolling update, which no run has'),
+    'primaryUpdateStrategy primaryUpdateMethod',
+  ],
+  [
+    harmless('a library acts through its own settings and SQL'),
+    'postgresql.shared_preload_libraries postgresql.extensions',
+  ],
+  [effectOfOwnHba, 'postgresql.pg_hba'],
+  [whenOn(gapWhen('waits', 'connectionRate')), 'postgresql.ldap'],
+  [
+    whenMatching(/"connectionLimit":\d|"disabledDefaultServices"/, { gap: 'errors' }, ACCESS),
+    'managed',
+  ],
+  [
+    whenMatching(/"limits"/, { gap: 'work' }, harmless('requests set no limit on a pod')),
+    'resources',
+  ],
+  [whenOn({ gap: 'space' }), 'storage walStorage tablespaces'],
+  [
+    whenOn({ gap: 'anything' }),
+    `minSyncReplicas maxSyncReplicas postgresql.synchronous.maxStandbyNamesFromCluster
+    postgresql.synchronous.standbyNamesPre postgresql.synchronous.standbyNamesPost`,
+  ],
+  [whenOn({ gap: 'wiring' }), 'replica'],
+  [
+    whenOn(OF_MANAGER),
+    'postgresql.synchronous.nodeFailureDomainKeys postgresql.synchronous.podFailureDomainKeys',
+  ],
+  [
+    whenMatching(/"enabled":true/, OF_MANAGER, harmless('it is turned off')),
+    'postgresql.syncReplicaElectionConstraint',
+  ],
+  [
+    whenMatching(/"inProgress":true/, FAILOVER, harmless('no maintenance is in progress')),
+    'nodeMaintenanceWindow',
+  ],
+  [unlessDefault(FAILOVER, 'true'), 'enablePDB'],
+  [whenBelow(3600, FAILOVER), 'startDelay'],
+  [whenBelow(40_000_000, FAILOVER), 'postgresql.promotionTimeout'],
+  [
+    whenOn(FAILOVER),
+    `probes.startup probes.readiness.maximumLag probes.readiness.initialDelaySeconds
+    probes.liveness.initialDelaySeconds probes.readiness.terminationGracePeriodSeconds
+    probes.liveness.terminationGracePeriodSeconds`,
+  ],
+  [unlessDefault(FAILOVER, 'pg_isready'), 'probes.readiness.type'],
+  [unlessDefault(FAILOVER, 5), 'probes.readiness.timeoutSeconds probes.liveness.timeoutSeconds'],
+  [
+    unlessDefault(FAILOVER, 1),
+    `probes.readiness.successThreshold probes.liveness.successThreshold
+    primaryLease.releasedLeaseDurationSeconds`,
+  ],
+  [
+    harmless('it only keeps more slots through a failover than the run does'),
+    `replicationSlots.synchronizeReplicas
+    replicationSlots.highAvailability.synchronizeLogicalDecoding`,
+  ],
+]);

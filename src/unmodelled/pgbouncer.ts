@@ -1,0 +1,68 @@
+/**
+ * The settings of `pgbouncer.ini` that the model does not read, also those of an entry of
+ * `[databases]` or `[users]`.
+ *
+ * Source: PgBouncer 1.25, doc/config.md.
+ */
+import { gapWhen, harmless } from './effects.ts';
+import { KeyTable, whenOn } from './key-table.ts';
+import {
+  ACCESS,
+  ADDRESS,
+  connectionRateLimit,
+  FAILOVER,
+  FILE,
+  LOGGING,
+  NAME,
+  OF_PROXY,
+  unlessDefault,
+  whenBelow,
+} from './tool-rules.ts';
+
+/** A query that does no work, or sets only how names are found and values are shown. */
+const TRIVIAL =
+  /^(?:select 1|set (?:search_path|time ?zone|application_name|datestyle)\b[^;]*)? ?;?$/i;
+
+export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
+  [ADDRESS, 'listen_addr listen_port host port unix_socket_*'],
+  [FILE, 'logfile pidfile conffile resolv_conf'],
+  [NAME, 'dbname service_name job_name application_name application_name_add_host'],
+  [LOGGING, 'log_* syslog* stats_period'],
+  [ACCESS, 'user admin_users stats_users auth_* client_tls* server_tls*'],
+  [
+    harmless('it only concerns parameters that simulated clients do not send'),
+    'ignore_startup_parameters track_extra_parameters client_encoding datestyle timezone',
+  ],
+  [harmless('it only sends a notice to the client'), 'query_wait_notify login_notify_message'],
+  [
+    harmless('it only tunes how PgBouncer reads its sockets'),
+    'pkt_buf sbuf_loopcnt tcp_defer_accept tcp_socket_buffer',
+  ],
+  [harmless('it only frees a pool that has no client'), 'autodb_idle_timeout pool_idle_timeout'],
+  [harmless('it applies only to SUSPEND and to an online restart'), 'suspend_timeout'],
+  [harmless('no simulated cancel request waits for a connection'), 'cancel_wait_timeout'],
+  [harmless('every simulated name exists'), 'dns_nxdomain_ttl'],
+  [harmless('it can only make PgBouncer see a new address sooner'), 'dns_zone_check_period'],
+  [
+    (value) =>
+      Number(value) >= 128
+        ? harmless('it is no stricter than its default')
+        : connectionRateLimit(value),
+    'listen_backlog',
+  ],
+  [
+    (value) =>
+      TRIVIAL.test(String(value).trim().replace(/\s+/g, ' '))
+        ? harmless('it changes nothing that is simulated')
+        : { gap: 'anything' },
+    'connect_query',
+  ],
+  [unlessDefault(FAILOVER, 'select 1', 'select 1;', ';', '<empty>'), 'server_check_query'],
+  [unlessDefault(gapWhen('work', 'connectionRate'), 4096), 'scram_iterations'],
+  [whenOn({ gap: 'work' }), 'verbose'],
+  [whenBelow(2_147_483_647, { gap: 'errors' }), 'max_packet_size'],
+  [
+    whenOn({ gap: 'errors' }),
+    'disable_pqexec max_db_client_connections max_user_client_connections',
+  ],
+]);
