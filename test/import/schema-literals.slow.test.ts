@@ -113,6 +113,50 @@ test.each([
   expect(schema).not.toMatch(/2469134|999871|20231215|2024-12-15/);
 });
 
+test('strings of digits stay valid for their types, and keep their partitions', async () => {
+  const original = `
+    CREATE TABLE t (
+      n smallint DEFAULT '4821' CHECK (n BETWEEN 4000 AND '5000'), pin char(4) DEFAULT '0482',
+      price numeric(4, 2) DEFAULT '48.21' CHECK (price > 20), day date DEFAULT '19840317',
+      zip varchar(5) DEFAULT '73737' CHECK (zip IN ('73737', '48213')), kind int DEFAULT '93'
+    ) PARTITION BY RANGE (zip);
+    CREATE TABLE t1 PARTITION OF t FOR VALUES FROM ('0') TO ('5');
+    CREATE TABLE t2 PARTITION OF t FOR VALUES FROM ('5') TO (MAXVALUE) PARTITION BY LIST (kind);
+    CREATE TABLE t21 PARTITION OF t2 FOR VALUES IN ('37', 10);
+    CREATE TABLE t22 PARTITION OF t2 FOR VALUES IN ('93');`;
+  const { schema } = await importTexts({ 'schema.sql': original });
+  const insert = 'INSERT INTO t DEFAULT VALUES RETURNING tableoid::regclass::text AS p';
+  const results = await server.exec(`BEGIN; ${schema} ${insert}; ROLLBACK`);
+  expect(results.at(-2).rows).toEqual([{ p: 't22' }]);
+  expect(schema).not.toMatch(/482|48\.21|0317|37|93/);
+});
+
+test('code that computes partitions creates the same ones', async () => {
+  const original = `
+    CREATE TABLE t (k bigint) PARTITION BY RANGE (k);
+    CREATE TABLE d (at date) PARTITION BY RANGE (at);
+    CREATE FUNCTION add_days(first date, last date) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+      FOR i IN 0..last - first LOOP
+        EXECUTE format('CREATE TABLE d%s PARTITION OF d FOR VALUES FROM (%L) TO (%L)',
+          i, first + i, first + i + 1);
+      END LOOP;
+    END $$;
+    SELECT add_days('2024-05-08', '2024-05-11');
+    DO $$ DECLARE pin text := '4711'; card bigint := 4711471147114711; year text := '2024'; BEGIN
+      FOR i IN 0..2 LOOP
+        EXECUTE format('CREATE TABLE t%s_%s PARTITION OF t FOR VALUES FROM (%s) TO (%s)',
+          year, i, i * 10485760, (i + 1) * 10485760);
+      END LOOP;
+    END $$;`;
+  const list = 'SELECT relname, pg_get_expr(relpartbound, oid) FROM pg_class WHERE relispartition';
+  const partitionsOf = async (sql) =>
+    (await server.exec(`BEGIN; ${sql} ${list} ORDER BY 1; ROLLBACK`)).at(-2).rows;
+  const { schema } = await importTexts({ 'schema.sql': original });
+  expect(await partitionsOf(original)).toHaveLength(7);
+  expect(await partitionsOf(schema)).toEqual(await partitionsOf(original));
+  expect(schema).not.toMatch(CONFIDENTIAL);
+});
+
 test('a definition inside a DO block gets stand-ins too', async () => {
   const { schema } = await importTexts({
     'schema.sql': `CREATE TABLE t (id bigint, born date);
@@ -133,7 +177,7 @@ test('numbers keep their order, and bounds their distances within a tenth', () =
   );
   const values = new RoundedValues();
   for (const each of bounds) values.add(String(each), 'from');
-  for (const [i, each] of others.entries()) values.add(String(each), i % 9 ? 'data' : 'code');
+  for (const [i, each] of others.entries()) values.add(String(each), i % 9 ? 'data' : 'layout');
   const standInOf = (each) => Number(values.of(String(each)));
   const all = [...new Set([...bounds, ...others])].sort((a, b) => a - b).map(standInOf);
   expect(all.filter((each, i) => each <= all[i - 1])).toEqual([]);

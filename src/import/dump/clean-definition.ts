@@ -5,7 +5,7 @@
 import { counted } from '../../kernel/format.ts';
 import { type SqlToken, scanSql } from '../../sql/parse/parser.ts';
 import type { Draft } from '../draft.ts';
-import { type Literal, literalsOf } from './literal-roles.ts';
+import { type Literal, type LiteralRole, literalsOf } from './literal-roles.ts';
 import { StandIns } from './stand-in-strings.ts';
 import { clausesOf, contentOf, DEFINING, isString, quotedLike, wordsOf } from './tokens.ts';
 
@@ -16,14 +16,19 @@ const CUSTOM_SETTING = /\bset (?:local |session )?(?:\w+(?: \. \w+)+|"[^"]+\.[^"
 const BUILDS_TEXT =
   /^(?:format|concat\w*|\w*replace|coalesce|quote_ident|lower|upper|string_agg|array_\w+|unnest)$/;
 
+/** A number that is not part of a name, a parameter or a format. */
+const BARE_NUMBER = /(?<![\w$%])(?:0[xob][\da-f_]+|\d[\d_]*(?:\.\d+)?(?:e[+-]?\d+)?)(?![\w$])/gi;
+const CREATES_PARTITIONS = /\b(?:partition\s+of|attach\s+partition)\b/i;
+const ROUTINE_NAME = /^\s*create\s+(?:or\s+replace\s+)?(?:function|procedure)\s[^(]*?(\w+)"?\s*\(/i;
+
 /** Cleans the draft's schema in place, from whichever source it came. */
 export function cleanSchema({ workload: { schema }, notes }: Draft): void {
   const cleaner = new Cleaner();
   // A label or a name may be declared after its first use, so a first pass collects them.
-  for (const { sql } of schema) cleaner.clean(sql);
+  for (const { sql } of schema) cleaner.cleanStatement(sql);
   cleaner.endCollecting();
   for (const [at, { source, sql }] of schema.entries()) {
-    const cleaned = cleaner.clean(sql).trimEnd();
+    const cleaned = cleaner.cleanStatement(sql).trimEnd();
     schema[at] = { source, sql: cleaned.endsWith(';') ? cleaned : `${cleaned};` };
   }
   const { standIns, removedBodies } = cleaner;
@@ -48,13 +53,25 @@ class Cleaner {
   private isCollecting = true;
   /** The identifiers of the schema. Code names tables and columns in strings too. */
   private readonly names = new Set(['public']);
+  /** The routines that create partitions, and whether the current statement does. */
+  private readonly partitioners = new Set<string>();
+  private isLayout = false;
 
   endCollecting(): void {
     this.isCollecting = false;
     this.standIns.settle((text) => this.isName(text));
   }
 
-  clean(sql: string): string {
+  cleanStatement(sql: string): string {
+    const called = sql.toLowerCase().match(/\b\w+(?="?\s*\()/g) ?? [];
+    this.isLayout =
+      CREATES_PARTITIONS.test(sql) || called.some((name) => this.partitioners.has(name));
+    const name = ROUTINE_NAME.exec(sql)?.[1];
+    if (this.isLayout && name !== undefined) this.partitioners.add(name.toLowerCase());
+    return this.clean(sql);
+  }
+
+  private clean(sql: string): string {
     const scanned = scanSql(sql);
     if (!scanned.ok) return this.removedBody();
     const edits = new Map<SqlToken, string>();
@@ -71,7 +88,7 @@ class Cleaner {
 
   private editClause(clause: readonly SqlToken[], edits: Map<SqlToken, string>): void {
     const words = wordsOf(clause);
-    const literals = literalsOf(clause);
+    const literals = literalsOf(clause, this.isLayout);
     const language = languageOf(clause, words);
     const setsCustom =
       !/^(?:update|insert|with|merge) /.test(words) && /\bset \S+ \.|set "/.test(words);
@@ -110,6 +127,7 @@ class Cleaner {
     if (this.isCollecting) this.standIns.add(text, literal);
     if (this.isCollecting || role === 'syntax') return text;
     if (role === 'typed') return this.standIns.ofTyped(text);
+    if (role === 'bits') return this.standIns.ofBits(text);
     if (role === 'pattern') return this.standIns.ofPattern(text);
     return role === 'value' && this.isName(text) ? text : this.standIns.of(text);
   }
@@ -120,7 +138,8 @@ class Cleaner {
     if (!dynamic.isQuoted && scanSql(text).ok) return this.clean(text);
     const parts = text.split("'").map((part, at) => {
       if (at > 0) dynamic.isQuoted = !dynamic.isQuoted;
-      return dynamic.isQuoted && !this.isName(part) ? this.replaced(part) : part;
+      if (dynamic.isQuoted) return this.isName(part) ? part : this.replaced(part);
+      return part.replace(BARE_NUMBER, (each) => this.standInFor(each, this.literal('typed')));
     });
     return parts.join("'");
   }
@@ -130,7 +149,14 @@ class Cleaner {
   }
 
   private replaced(text: string): string {
-    return this.isCollecting ? text : this.standIns.of(text);
+    if (!this.isCollecting) return this.standIns.of(text);
+    this.standIns.add(text, this.literal('value'));
+    return text;
+  }
+
+  /** Describes a constant that has no place in a clause. */
+  private literal(role: LiteralRole): Literal {
+    return { role, use: this.isLayout ? 'layout' : 'data', isLimit: false };
   }
 
   private removedBody(): string {

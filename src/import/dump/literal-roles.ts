@@ -1,16 +1,16 @@
 /** Tells from its position in a statement what the model needs of a string or a number. */
 import type { SqlToken } from '../../sql/parse/parser.ts';
 import type { ValueUse } from './rounded-values.ts';
-import { isString, wordsOf } from './tokens.ts';
+import { isBits, isString, wordsOf } from './tokens.ts';
 
 /**
  * `syntax`: a name, an option or a format that is needed here. `typed`: a number, or a string that
- * is cast to a numeric or time type. `pattern`: that of a CHECK. `label`: a value of an enum, or
- * one that a CHECK lists or an index selects for a state column. `constraint`: any other string of
- * a CHECK, an index or a partition bound.
+ * is cast to a numeric or time type. `bits`: a bit string. `pattern`: that of a CHECK. `label`: a
+ * value of an enum, or one that a CHECK lists or an index selects for a state column. `constraint`:
+ * any other string of a CHECK, an index or a partition bound.
  */
 export type LiteralRole =
-  'syntax' | 'typed' | 'pattern' | 'label' | 'constraint' | 'default' | 'value';
+  'syntax' | 'typed' | 'bits' | 'pattern' | 'label' | 'constraint' | 'default' | 'value';
 
 export interface Literal {
   readonly role: LiteralRole;
@@ -54,7 +54,7 @@ const SYNTAX_BEFORE = new RegExp(
 const OPTIONS = /^(?:with|set|identity|varchar|varying|char|character|bpchar|bit|varbit|vector)$/;
 const OPTION_BEFORE =
   /\b(?:start|restart|increment|minvalue|maxvalue|cache|modulus|remainder)(?: with| by)?(?: -)?$/;
-/** The definitions whose constants describe rows. Those of a routine may be part of its logic. */
+/** The definitions whose constants describe rows, even in code that creates partitions. */
 const OF_ROWS = new RegExp(
   '^(?:create|alter) (?:(?:or|replace|unique|unlogged|materialized|recursive|constraint) )*' +
     '(?:table|index|domain|view|trigger|rule) ',
@@ -74,6 +74,8 @@ const ALL_SYNTAX = new RegExp(
     '|text search)\\b|^set (?:local |session )?\\w+ (?:=|to) ' +
     "|set_config \\( ' , ' , false \\) ;$",
 );
+/** A string with a number or a date in it, other than within a name. */
+const NUMERAL = /(?<![\w$])\d\d/;
 /** The catalogs that migrations look into. A user's table may start with pg_ too. */
 const CATALOG = new RegExp(
   '\\b(?:from|join) (?:information_schema \\.|(?:pg_catalog \\. pg_(?!authid|shadow)\\w+' +
@@ -85,8 +87,8 @@ const CATALOG = new RegExp(
     ' (?!\\())',
 );
 
-/** Describes each string and number of a clause. */
-export function literalsOf(clause: readonly SqlToken[]): Map<SqlToken, Literal> {
+/** Describes each string and number of a clause. `isLayout`: its statement creates partitions. */
+export function literalsOf(clause: readonly SqlToken[], isLayout: boolean): Map<SqlToken, Literal> {
   const literals = new Map<SqlToken, Literal>();
   if (!clause.some(isLiteral)) return literals;
   const words = wordsOf(clause);
@@ -97,7 +99,7 @@ export function literalsOf(clause: readonly SqlToken[]): Map<SqlToken, Literal> 
   const isPartition = / for values (?:in|from) /.test(words);
   const isRoutine = /^(?:create|alter) (?:or replace )?(?:function|procedure|routine) /.test(words);
   const readsCatalog = CATALOG.test(words);
-  const use = OF_ROWS.test(words) ? 'data' : 'code';
+  const use = isLayout && !OF_ROWS.test(words) ? 'layout' : 'data';
   const frames: Frame[] = [];
   let column = '';
   const literalAt = (token: SqlToken, at: number): Literal => {
@@ -117,7 +119,7 @@ export function literalsOf(clause: readonly SqlToken[]): Map<SqlToken, Literal> 
       const isSyntax =
         SYNTAX_CAST.test(after) ||
         SYNTAX_BEFORE.test(before) ||
-        (readsCatalog && call === undefined) ||
+        (readsCatalog && call === undefined && !NUMERAL.test(token.text)) ||
         (isRoutine && /\bset \w+ (?:=|to)(?: \S+ ,)*$/.test(before)) ||
         (isOption && before.endsWith('=')) ||
         (inner !== undefined && isNamingArgument(inner, after));
@@ -130,7 +132,7 @@ export function literalsOf(clause: readonly SqlToken[]): Map<SqlToken, Literal> 
       return before.endsWith('default') ? 'default' : 'value';
     };
     const roleOfNumber = (): LiteralRole =>
-      isOption || OPTION_BEFORE.test(before) ? 'syntax' : 'typed';
+      isOption || OPTION_BEFORE.test(before) ? 'syntax' : isBits(token) ? 'bits' : 'typed';
     const isCompared = / (?:[<>]=?|between|between '(?: :: \w+)? and)$/.test(before);
     return {
       role: isString(token) ? roleOfString() : roleOfNumber(),
@@ -153,7 +155,7 @@ export function literalsOf(clause: readonly SqlToken[]): Map<SqlToken, Literal> 
 }
 
 function isLiteral(token: SqlToken): boolean {
-  return isString(token) || token.kind === 'ICONST' || token.kind === 'FCONST';
+  return isString(token) || isBits(token) || token.kind === 'ICONST' || token.kind === 'FCONST';
 }
 
 function snakeCased(name: string): string {

@@ -5,10 +5,11 @@
  */
 
 /**
- * `from` and `to`: a bound of a range partition. `code`: replaced only if the value has another use
- * too.
+ * `from` and `to`: a bound of a range partition. `layout`: code computes partitions from it, so it
+ * stays. `digits`: a string such as a PIN, of which only the length and the order stay. The last
+ * two give way to any other use of the same value.
  */
-export type ValueUse = 'from' | 'to' | 'data' | 'code';
+export type ValueUse = 'from' | 'to' | 'data' | 'layout' | 'digits';
 
 /** An ordered kind of value, whose amounts are whole numbers of a small unit. */
 interface Scale {
@@ -26,7 +27,7 @@ interface Scale {
 
 const DECIMALS = 30;
 const ONE = 10n ** BigInt(DECIMALS);
-const NUMBER = /^-?(0|[1-9][\d_]{0,60})(?:\.(\d{1,30}))?$/;
+const NUMBER = /^-?(\d[\d_]{0,1000})(?:\.(\d+))?$/;
 /** A number with up to `round` significant digits stays. A longer one keeps the `leading` ones. */
 const DIGITS = { round: 4, leading: 2 } as const;
 /** Such a number may be input for a date, so its stand-in must be one too. */
@@ -54,13 +55,15 @@ function unitOf(amount: bigint, gap: bigint | null): bigint {
 const NUMBERS: Scale = {
   parse(text) {
     const [, whole, decimals = ''] = NUMBER.exec(text) ?? [];
-    return whole ? BigInt(whole.replaceAll('_', '') + decimals.padEnd(DECIMALS, '0')) : null;
+    const fraction = decimals.slice(0, DECIMALS).padEnd(DECIMALS, '0');
+    return whole ? BigInt(whole.replaceAll('_', '') + fraction) : null;
   },
   format(amount, like) {
     const { length } = like.split('.')[1] ?? '';
     const decimals = String(amount % ONE).padStart(DECIMALS, '0');
     const sign = like.startsWith('-') ? '-' : '';
-    return `${sign}${amount / ONE}${length > 0 ? `.${decimals.slice(0, length)}` : ''}`;
+    const whole = String(amount / ONE).padStart(/^-?(0\d*)/.exec(like)?.[1]?.length ?? 0, '0');
+    return `${sign}${whole}${length > 0 ? `.${decimals.slice(0, length)}` : ''}`;
   },
   round(amount, gap) {
     // Keys that start at 1 have bounds such as 1000001, and would lose their last row's partition.
@@ -85,6 +88,19 @@ const NUMBERS: Scale = {
     return step;
   },
 };
+
+/**
+ * Returns the lowest number of an amount's length. If the digits are text, shorter bounds such as
+ * '5' divide them by their first characters, so it begins as the last such bound before it does.
+ */
+function withoutDigits(amount: bigint, bounds: readonly bigint[]): bigint {
+  const digits = String(amount);
+  if (COMPACT_DATE.test(digits)) return NUMBERS.round(amount, null);
+  return bounds
+    .filter((bound) => bound < least(amount, 10n ** BigInt(DIGITS.round) * ONE))
+    .map((bound) => BigInt(String(bound).padEnd(digits.length, '0')))
+    .reduce((last, start) => (last < start && start <= amount ? start : last), placeOf(amount, 1));
+}
 
 const DAY = 86_400n;
 /** Partitions of up to a month form a calendar, by which `now() - interval` prunes them. */
@@ -191,9 +207,11 @@ class Series {
     const standIns = new Map<bigint, bigint>();
     let previous: bigint | null = null;
     for (const [amount, uses] of all) {
-      const stays = uses.size === 1 && uses.has('code');
       const gap = gaps.get(amount) ?? null;
-      const below = stays ? amount : this.scale.round(amount, gap);
+      let below = amount;
+      if (uses.has('data') || uses.has('from') || uses.has('to'))
+        below = this.scale.round(amount, gap);
+      else if (!uses.has('layout')) below = least(amount, withoutDigits(amount, bounds));
       const isLastBound = uses.has('to') && !uses.has('from');
       const rounded = isLastBound && below < amount ? this.scale.roundUp(amount, gap) : below;
       const step = this.scale.stepOf(amount);

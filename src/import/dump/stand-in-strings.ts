@@ -1,6 +1,6 @@
 /** Replaces constants with meaningless ones that Postgres accepts in the same places. */
 import type { Literal } from './literal-roles.ts';
-import { RoundedValues } from './rounded-values.ts';
+import { RoundedValues, type ValueUse } from './rounded-values.ts';
 
 const UNIT =
   '(?:(?:micro|milli)?sec(?:ond)?|min(?:ute)?|hour|day|week|mon(?:th)?|year)s?|ms|[smhdwy]';
@@ -10,11 +10,11 @@ const SCALAR = `-?\\d{1,4}(?:\\.\\d{1,4})?|${DATE}|${TIME}|-?infinity`;
 
 /**
  * Values of types other than text, which a constant may have without a cast and on which plans and
- * branches depend: small numbers, times, intervals, ranges, booleans, and the TG_ variables.
+ * branches depend: times, intervals, ranges, booleans, and the TG_ variables.
  */
 const TYPED_VALUE = new RegExp(
   `^(?:${[
-    SCALAR,
+    `${DATE}|${TIME}|-?infinity`,
     `[[(](?:${SCALAR})?, ?(?:${SCALAR})?[\\])]`,
     `(?: ?-?(?:\\d{1,6}(?:\\.\\d+)? ?| )(?:${UNIT}))+(?: ${TIME})?`,
     'true|false|yes|no|on|off|null|nan|now|today|epoch|empty|utc',
@@ -31,14 +31,25 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const ROUND_UUID = /^[\da-f]{4}(?:[0-]{32}|[f-]{32})$/i;
 const ARRAY = /^\{.*\}$/s;
 const ELEMENT = /[^{},"\s][^{},"]*/g;
+const JSON_PART = /"((?:[^"\\]|\\.)*)"|\d+(?:\.\d+)?/g;
+const DIGITS = /^-?\d[\d_]*(?:\.\d+)?$/;
+/** A month or a day; or a year, which may be followed by them. */
+const CALENDAR_NUMBER = /^(?:\d\d?|(?:19|20)\d\d(?:[01]\d(?:[0-3]\d)?)?)$/;
+/** A bit string of up to 16 bits, which holds about as much as a number that stays. */
+const FEW_BITS = /^(?:b'.{0,16}|x'.{0,4})'$/i;
 const RANGE = /^[[(][^,]*,[^,]*[\])]$/;
 /** A date or a number within a range, a point or an amount of money. */
 const TYPED_PART = /\d{4}-\d\d?-\d\d?(?:[ t][\d:.]+(?:[+-][\d:]+)?)?|\d+(?:\.\d+)?/gi;
 /**
  * A pattern's escapes, classes, bounds and flags, or else (in the group) a word that it matches.
  */
-const PATTERN_PART =
-  /\\[uU][\da-fA-F]+|\\.|\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\{[\d,]*\}|\(\?\w+\)|([\p{L}\p{N}]{2,})/gu;
+const PATTERN_PART = new RegExp(
+  [
+    /\\[uU][\da-fA-F]+|\\.|\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\{\d{0,3}(?:,\d{0,3})?\}/u.source,
+    /\(\?\w+\)|([\p{L}\p{N}]{2,})/u.source,
+  ].join('|'),
+  'gu',
+);
 const LONGEST = 8;
 const RADIX = 33;
 /** A limit keeps this many characters, so those of an alphabetical or hexadecimal split stay. */
@@ -71,13 +82,14 @@ export class StandIns {
   }
 
   add(text: string, { role, use, isLimit }: Literal): void {
-    if (role === 'syntax' || role === 'pattern') return;
-    // A routine's string of digits may be a password, of which no digit may stay.
-    if (role === 'value' && use === 'code' && /^[-\d.]{5,}$/.test(text) && !TYPED_VALUE.test(text))
+    if (role === 'syntax' || role === 'bits') return;
+    if (role === 'pattern') {
+      for (const [, word] of text.matchAll(PATTERN_PART))
+        if (word) this.addValues(word, use, false);
       return;
-    if (this.values.add(text, use)) return;
-    if (role === 'typed' || RANGE.test(text))
-      for (const part of text.match(TYPED_PART) ?? []) this.values.add(part, use);
+    }
+    if (role === 'typed') this.addTyped(inDecimal(text), use);
+    else if (this.addValues(text, use, isLimit)) return;
     if (role === 'default') this.defaults.add(text);
     if (role !== 'label' && role !== 'constraint') return;
     for (const each of ARRAY.test(text) ? (text.match(ELEMENT) ?? []) : [text]) {
@@ -86,6 +98,29 @@ export class StandIns {
     }
     const isText = text !== '' && (text.length <= STEM || !TYPED_VALUE.test(text));
     if (isLimit && isText) this.limits.add(text);
+  }
+
+  /**
+   * Adds the numbers and dates that `of` will meet in a string, and returns whether it is one. Its
+   * digits may be a password, unless it is a limit, which may be that of a numeric column.
+   */
+  private addValues(text: string, use: ValueUse, isLimit: boolean): boolean {
+    const isOpaque = !isLimit && DIGITS.test(text) && !/^-?\d$/.test(text);
+    if (this.values.add(text, useOf(text, use, isOpaque))) return true;
+    if (RANGE.test(text) && isTyped(text)) this.addTyped(text, use);
+    else if (isJson(text)) {
+      for (const [part, content] of text.matchAll(JSON_PART)) {
+        if (content === undefined) this.addTyped(part, use);
+        else this.addValues(JSON.parse(part), use, false);
+      }
+    } else if (ARRAY.test(text))
+      for (const each of text.match(ELEMENT) ?? []) this.addValues(each, use, false);
+    return false;
+  }
+
+  private addTyped(text: string, use: ValueUse): void {
+    const add = (part: string): boolean => this.values.add(part, useOf(part, use, false));
+    if (!add(text)) for (const part of text.match(TYPED_PART) ?? []) add(part);
   }
 
   /** A constraint's string that names an object of the schema stays, as it does in code. */
@@ -114,7 +149,7 @@ export class StandIns {
     if (RANGE.test(text) && isTyped(text)) return this.ofTyped(text);
     if (this.stays(text)) return text;
     if (isJson(text)) {
-      return text.replace(/"((?:[^"\\]|\\.)*)"|\d{5,}/g, (whole, content?: string) =>
+      return text.replace(JSON_PART, (whole, content?: string) =>
         content === undefined ? this.of(whole) : JSON.stringify(this.of(JSON.parse(whole))),
       );
     }
@@ -127,7 +162,20 @@ export class StandIns {
 
   /** Returns the stand-in of a number, or of input for a numeric or time type. */
   ofTyped(text: string): string {
-    return this.values.of(text) ?? text.replace(TYPED_PART, (part) => this.values.of(part) ?? part);
+    const decimal = inDecimal(text);
+    const standIn =
+      this.values.of(decimal) ??
+      decimal.replace(TYPED_PART, (part) => this.values.of(part) ?? part);
+    return standIn === decimal ? text : standIn;
+  }
+
+  /** Returns a stand-in of the same length for a bit string with its prefix and quotes. */
+  ofBits(text: string): string {
+    if (FEW_BITS.test(text)) return text;
+    const serial = (this.given.size + 1).toString(/^x/i.test(text) ? 16 : 2);
+    const standIn = this.given.get(text) ?? `${text[0]}'${serial.padStart(text.length - 3, '0')}'`;
+    this.given.set(text, standIn);
+    return standIn;
   }
 
   /** Returns a regular expression or a LIKE pattern with stand-ins for its words. */
@@ -177,6 +225,22 @@ export class StandIns {
     const mustFit = this.defaults.has(text) || this.constrained.has(text);
     return mustFit && standIn.length > text.length ? null : standIn;
   }
+}
+
+/** Code that creates partitions keeps only dates, their parts, and sizes such as 10 * 2 ** 20. */
+function useOf(text: string, use: ValueUse, isOpaque: boolean): ValueUse {
+  if (use === 'layout') {
+    const isBinary = /^\d{5,}$/.test(text) && /^[01]{1,7}0*$/.test(BigInt(text).toString(2));
+    if (!DIGITS.test(text) || CALENDAR_NUMBER.test(text) || isBinary) return use;
+  }
+  return isOpaque ? 'digits' : use === 'layout' ? 'data' : use;
+}
+
+/** Writes a number in another base, or an amount of money with commas, in plain decimal digits. */
+function inDecimal(text: string): string {
+  if (/^0(?:x(?:_?[\da-f])+|o(?:_?[0-7])+|b(?:_?[01])+)$/i.test(text))
+    return String(BigInt(text.replaceAll('_', '')));
+  return /^-?\p{Sc}?\d{1,3}(?:,\d{3})+(?:\.\d+)?$/u.test(text) ? text.replaceAll(',', '') : text;
 }
 
 /** Texts sort by their characters, as in the planner, and addresses by their numbers. */

@@ -5,6 +5,11 @@ export function isString({ text }: SqlToken): boolean {
   return /^(?:(?:e|u&)?'|\$(?!\d)[^$]*\$)/i.test(text);
 }
 
+/** Whether a token is a bit string, such as B'101' or X'1F'. */
+export function isBits({ text }: SqlToken): boolean {
+  return /^[bx]'/i.test(text);
+}
+
 /** The value of a string constant. */
 export function contentOf({ text }: SqlToken): string {
   const tag = /^\$[^$]*\$/.exec(text)?.[0];

@@ -2,6 +2,7 @@
 import { significant } from '../../kernel/format.ts';
 import { findLimitValues, replaceLimitValue } from '../log/limits.ts';
 import { LIST_MARK } from '../statements/lists.ts';
+import { writableSize } from '../statements/text.ts';
 import type { Step } from './examples.ts';
 import { meanOf } from './lengths.ts';
 import { placesIn, valueIndexes } from './places.ts';
@@ -35,8 +36,7 @@ export function withSizes(all: readonly Step[]): Sized {
     if (values.length === 0 || statement.writes) return whole;
     hasLimit = true;
     const size = place.isOffset ? significant(meanOf(values), 2) : values[values.length >> 1]!;
-    // More than a page of rows could be data, such as an id, so it is rounded.
-    return replaceLimitValue(whole, place, Math.round(size > 1000 ? significant(size, 2) : size));
+    return replaceLimitValue(whole, place, writableSize(size));
   }, statement.sql);
   const indexes = new Map<string, Map<number, number>>();
   const arrays = [...sql.matchAll(ARRAYS)].map(([, number]) => Number(number));

@@ -3,6 +3,7 @@
  * first. pg_stat_statements replaces most constants with parameters, but not those of utility
  * statements, and it keeps comments; both may hold column values, so both are removed here.
  */
+import { significant } from '../../kernel/format.ts';
 import {
   findNodes,
   kindOf,
@@ -191,15 +192,18 @@ function maskLiterals(text: string, node: Node, edits: Map<number, string>): voi
   const tokens = tokensOf(text);
   const isLiteral = /^(?:[eEbBxXnN]|[uU]&)?'|^\$\D|^\.?\d/;
   for (const [at, token] of tokens.entries()) {
-    if (!isLiteral.test(token.text) || (token.kind === 'ICONST' && kept.has(token.start))) continue;
-    if (
-      tokens[at - 1]?.text === '[' &&
-      token.kind === 'ICONST' &&
-      !/^array$/i.test(tokens[at - 2]!.text)
-    )
-      continue;
-    edits.set(token.start, `$${FIRST_SPARE_PARAMETER + at}`);
+    if (!isLiteral.test(token.text)) continue;
+    const isSubscript = tokens[at - 1]?.text === '[' && !/^array$/i.test(tokens[at - 2]!.text);
+    const isKept = token.kind === 'ICONST' && (isSubscript || kept.has(token.start));
+    if (!isKept) edits.set(token.start, `$${FIRST_SPARE_PARAMETER + at}`);
+    else if (token.text.length > 4)
+      edits.set(token.start, String(writableSize(Number(token.text.replaceAll('_', '')))));
   }
+}
+
+/** Returns a LIMIT or the like. More than a page of rows could be data, so it is rounded. */
+export function writableSize(size: number): number {
+  return Math.round(size > 1000 ? significant(size, 2) : size);
 }
 
 /** Above Postgres's limit of 65,535 parameters; the gap is closed afterwards. */
