@@ -44,6 +44,8 @@ export interface Condition {
 /** What decides, from a run, whether a gap matters and by how much. It is plain data. */
 export interface Evidence {
   readonly when?: Condition;
+  /** The metrics of which any that is above 0 shows that the input was simulated after all. */
+  readonly closedBy?: readonly string[];
   /** The factor by which the real figures differ at most; absent if that is unknown. */
   readonly factor?: number;
   /** The most CPU time that each statement takes in addition. It bounds the added queueing. */

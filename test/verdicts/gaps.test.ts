@@ -113,3 +113,19 @@ test('load that was never sent opens the limits on the server', () => {
   const starved = { workload: { clients: { app: { ...APP, count: 1, rate: '5000/s' } } } };
   expect(statuses(starved, ['servers.pg1.cpu.utilization < 90%'])).toEqual(['undecided']);
 });
+
+test.each([
+  ['passed', 'is open for the whole run', { at: '500ms' }, '600 s'],
+  ['passed', 'ends in the measured time', { at: '500ms' }, '1 s'],
+  ['passed', 'stays open after its job has ended', { at: '500ms', for: '100ms' }, '600 s'],
+  ['undecided', 'ends in the warm-up', { at: '500ms' }, '100 ms'],
+  ['undecided', 'is the last of many in the warm-up', { at: '0s', for: '1s' }, '30 ms'],
+  ['undecided', 'would begin after the run', { at: '5s' }, '600 s'],
+])('a check is %s if a transaction %s', (status, _, times, pause) => {
+  const workload = {
+    transactions: { report: `BEGIN;\nSELECT 1;\n\\sleep ${pause}\nCOMMIT;` },
+    clients: { app: APP, analyst: { ...times, run: 'report' } },
+  };
+  const slo = ['clients.app.throughput.tps > 10'];
+  expect(statuses({ warmup: '1s', workload }, slo)).toEqual([status]);
+});

@@ -23,7 +23,9 @@ export function gapsOfRun(
 ): Gap[] {
   const hasFaults = scenario.faults.length > 0;
   return [
-    ...scenario.gaps.map((gap) => withQueueing(gap, metrics)),
+    ...scenario.gaps
+      .filter(({ closedBy }) => !closedBy?.some((name) => metrics[name]))
+      .map((gap) => withQueueing(gap, metrics)),
     ...declaredGaps(scenario, warnings),
   ].filter(({ needsFault }) => hasFaults || !needsFault);
 }

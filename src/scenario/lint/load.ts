@@ -11,6 +11,12 @@ import { type Finding, type WarningFinding, withGap } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import type { ClientGroup } from '../workload-model.ts';
 
+type GroupFinding = Finding & Pick<WarningFinding, 'evidence'>;
+
+const ONLY_IN_WARMUP =
+  'gives the group work only during the warm-up; the metrics include only the transactions that ' +
+  'outlast it';
+
 export function loadWarnings(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
   const groups = [...scenario.workload.clients.values()];
   const isUnused = file.workload.time_of_day !== undefined && periodOf(scenario) === null;
@@ -25,7 +31,7 @@ export function loadWarnings(scenario: Scenario, file: ScenarioFile): WarningFin
   ];
 }
 
-function groupWarning(scenario: Scenario, group: ClientGroup): Finding | null {
+function groupWarning(scenario: Scenario, group: ClientGroup): GroupFinding | null {
   const { warmup, duration } = scenario;
   const { job, rateCurve, countCurve, name } = group;
   const curve = rateCurve ?? countCurve;
@@ -35,13 +41,23 @@ function groupWarning(scenario: Scenario, group: ClientGroup): Finding | null {
   const warn = (why: string) => ({ path, why, atKey: true });
   if (!offersLoad(group, 0, duration)) return warn(neverRuns(scenario, group));
   if (!offersLoad(group, warmup, duration))
-    return warn('gives the group work only during the warm-up, which is excluded from the metrics');
+    return { ...warn(ONLY_IN_WARMUP), evidence: { closedBy: lastingWork(group) } };
   const last = curve?.points.at(-1)?.at ?? 0;
   if (curve?.cycle || last <= duration) return null;
   return warn(
     `has a point at ${toSeconds(last)} s, but the run ends at ${toSeconds(duration)} s; ` +
       'lengthen `duration` to reach it',
   );
+}
+
+/**
+ * Returns the metrics that count the work which a group began in the warm-up and continued after
+ * it. A stream of transactions always has a last one, which counts only if it stays open.
+ */
+function lastingWork({ name, job }: ClientGroup): string[] {
+  const isSingle = job && job.lasts === null;
+  const counts = isSingle ? ['unfinished', 'latency.count', 'errors'] : ['unfinished'];
+  return counts.map((each) => `clients.${name}.${each}`);
 }
 
 function neverRuns({ duration, workload }: Scenario, group: ClientGroup): string {
