@@ -13,6 +13,7 @@ import type { ScheduledRequest } from './observation.ts';
 import { Outstanding } from './outstanding.ts';
 import { type DurationSpec, distributionOf } from './presets/laws.ts';
 import { PAGE_BYTES } from './sizes.ts';
+import { VolumeSpace } from './volume-space.ts';
 
 /*
  * A block device: a local drive or a network volume.
@@ -120,8 +121,11 @@ class Ceiling extends TokenBucket {
   }
 }
 
-export class Disk {
+/** Its own space is that of the data volume. A separate WAL volume shares its I/O. */
+export class Disk extends VolumeSpace {
   readonly spec: DiskSpec;
+  /** The space for pg_wal: a separate volume, or else the disk itself. */
+  readonly walSpace: VolumeSpace;
   /** Requests fail with EIO. Callers check this when their request completes. */
   isDetached = false;
   reads = 0;
@@ -134,13 +138,10 @@ export class Disk {
   elsewhere: ((request: DiskRequest, bytes: number) => Nanoseconds) | null = null;
   /** The writes that were passed to `elsewhere`. */
   readonly mirrored = { bytes: 0, requests: 0 };
-  /** Bytes used by files, which their owners track with `allocate` and `release`. */
-  usedBytes = 0;
   /** For an observer: called with each request as it is submitted. */
   onRequest: ((request: ScheduledRequest) => void) | null = null;
   /** The limit that delayed the last request most; null if none did. */
   private binding: DiskLimit | null = null;
-  private fillers = 0;
   private readonly sim: Simulation;
   private readonly random: Random;
   private readonly laws: Record<DiskRequest, Distribution>;
@@ -155,7 +156,9 @@ export class Disk {
   private outstandingTime: Nanoseconds = 0;
 
   /** Latencies are drawn only from `random`, a stream such as `servers/pg1/disk`. */
-  constructor(sim: Simulation, random: Random, spec: DiskSpec) {
+  constructor(sim: Simulation, random: Random, spec: DiskSpec, walVolumeBytes = 0) {
+    super(Math.max(0, spec.sizeBytes - walVolumeBytes));
+    this.walSpace = walVolumeBytes > 0 ? new VolumeSpace(walVolumeBytes) : this;
     this.sim = sim;
     this.random = random;
     this.spec = spec;
@@ -298,36 +301,17 @@ export class Disk {
     this.isDetached = true;
   }
 
-  hasRoom(bytes: number): boolean {
-    return this.fillers === 0 && this.usedBytes + bytes <= this.spec.sizeBytes;
-  }
-
-  /**
-   * Allocates `bytes` for files. Returns false and changes nothing if the disk is full (ENOSPC).
-   */
-  allocate(bytes: number): boolean {
-    if (!this.hasRoom(bytes)) return false;
-    this.usedBytes += bytes;
-    return true;
-  }
-
-  /**
-   * Keeps the disk full, including any space freed later, until the returned function is called.
-   */
-  fill(): () => void {
-    this.fillers++;
+  /** Fills the WAL volume too. */
+  override fill(): () => void {
+    const ends = [super.fill(), ...(this.walSpace === this ? [] : [this.walSpace.fill()])];
     return () => {
-      this.fillers--;
+      for (const end of ends) end();
     };
   }
 
-  /** Bytes in use: the whole disk while it is filled by `fill`. */
-  get occupiedBytes(): number {
-    return this.fillers > 0 ? this.spec.sizeBytes : this.usedBytes;
-  }
-
-  release(bytes: number): void {
-    this.usedBytes = Math.max(0, this.usedBytes - bytes);
+  /** The bytes in use on the data volume and the WAL volume together. */
+  get totalOccupiedBytes(): number {
+    return this.occupiedBytes + (this.walSpace === this ? 0 : this.walSpace.occupiedBytes);
   }
 
   /** Discards all outstanding requests. Spent credits are not refunded. */

@@ -42,7 +42,7 @@ export interface ObservedHost {
   /** `kills` counts processes ended by the OOM killer. */
   readonly memory: { readonly kills: number };
   readonly disk: {
-    readonly occupiedBytes: number;
+    readonly totalOccupiedBytes: number;
     usage(): DiskUsage;
     utilization(since: DiskUsage): number;
   };

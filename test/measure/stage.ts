@@ -42,7 +42,7 @@ class StageHost {
   readonly cpu = { servers: 2, served: 0, idle: 0, switches: 0, switchTime: 0 };
   readonly memory = { kills: 0 };
   diskShare = 0;
-  readonly disk = { occupiedBytes: 0, usage: () => NO_USE, utilization: () => this.diskShare };
+  readonly disk = { totalOccupiedBytes: 0, usage: () => NO_USE, utilization: () => this.diskShare };
   private readonly listeners: ((reachable: boolean) => void)[] = [];
 
   constructor(name: string) {

@@ -42,9 +42,9 @@ export function assumedDataBytes(
   server: Server,
 ): number {
   if (server.storage.kind !== 'local') return ASSUMED_DATA_BYTES;
-  const { name, disk } = machineOf(scenario, server.name);
+  const { name, disk, walVolumeBytes = 0 } = machineOf(scenario, server.name);
   const copies = serversOnDisk(scenario, values, server).length;
-  const bytes = Math.round((ASSUMED_DISK_SHARE * disk.sizeBytes) / copies);
+  const bytes = Math.round((ASSUMED_DISK_SHARE * (disk.sizeBytes - walVolumeBytes)) / copies);
   const isSized = valueOfKey(values, `hardware.${name}.disk.size`) !== undefined;
   return isSized ? bytes : Math.min(bytes, ASSUMED_DATA_BYTES);
 }

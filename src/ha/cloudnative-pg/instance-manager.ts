@@ -216,7 +216,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
   /** CheckHasDiskSpaceForWAL, which runs before Postgres starts and after it exits. */
   private get lacksWalSpace(): boolean {
     const { segmentBytes } = this.instance.server.wal;
-    return this.options.behaviour.stopsOnFullDisk && !this.host.disk.hasRoom(segmentBytes);
+    return this.options.behaviour.stopsOnFullDisk && !this.host.disk.walSpace.hasRoom(segmentBytes);
   }
 
   /** Returns the delay until the next reconcile, or null to wait for a change. */

@@ -6,10 +6,10 @@
  *
  * The files are a range of segment numbers that takes disk space. Recycling follows the estimated
  * distance between checkpoints, and a checkpoint late in a segment preallocates one more
- * (PreallocXlogFiles). Left out: timeline history files, a promotion's copy of the segment in which
- * timelines fork, and a separate volume for pg_wal.
+ * (PreallocXlogFiles). Left out: timeline history files, and a promotion's copy of the segment in
+ * which timelines fork.
  */
-import type { Disk } from '../../hardware/disk.ts';
+import type { VolumeSpace } from '../../hardware/volume-space.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { Lsn } from '../lsn.ts';
 import {
@@ -44,7 +44,7 @@ const SPARE_FILES = 2;
 const QUIET_FILES = 5;
 
 /** The space for the files. */
-export type Space = Pick<Disk, 'allocate' | 'hasRoom' | 'release'>;
+export type Space = Pick<VolumeSpace, 'allocate' | 'hasRoom' | 'release'>;
 
 /** The space of a log service, which is not on the server's disk. */
 export const ENDLESS_SPACE: Space = {

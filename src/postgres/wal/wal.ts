@@ -112,7 +112,7 @@ export class Wal {
     this.commitCount = this.counts.of('Transaction/COMMIT');
     this.commitBytes = commitBytes(settings);
     const { wal: store } = owner.backend;
-    const space = store.isRemote ? ENDLESS_SPACE : owner.host.disk;
+    const space = store.isRemote ? ENDLESS_SPACE : owner.host.disk.walSpace;
     this.segments = new WalSegments(settings, space, lsn);
     this.announcedBytes = this.segments.bytes;
     this.archiver = new Archiver(context, settings, owner.archive, this, lsn);

@@ -19,7 +19,7 @@ export class SpillFiles {
   /** Appends to a transaction's files. Returns false if the disk fills up first. */
   append(xid: Xid, bytes: number): boolean {
     const { disk, sizes } = this;
-    const written = Math.min(bytes, disk.spec.sizeBytes - disk.occupiedBytes);
+    const written = Math.min(bytes, disk.freeBytes);
     if (written > 0 && disk.allocate(written)) sizes.set(xid, (sizes.get(xid) ?? 0) + written);
     return written === bytes;
   }

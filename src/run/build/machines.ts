@@ -76,7 +76,8 @@ function machineOf({ hosts }: Scenario, name: string): string {
 function host(sim: Simulation, scenario: Scenario, name: string, index: number): Host {
   const spec = scenario.hosts.get(name);
   const random = sim.random(`hosts/${name}/disk`);
-  const disk = new Disk(sim, random, spec?.machine.disk ?? diskSpec(findDisk('nvme')!));
+  const device = spec?.machine.disk ?? diskSpec(findDisk('nvme')!);
+  const disk = new Disk(sim, random, device, spec?.machine.walVolumeBytes);
   if (!spec) {
     const zone = name.slice(name.indexOf('@') + 1);
     const endless = { memoryBytes: TEBIBYTE, nicBitsPerSecond: Number.POSITIVE_INFINITY };

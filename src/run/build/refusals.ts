@@ -16,7 +16,7 @@ import { refusalOf } from '../../components/faults/catalog.ts';
 import { locateFault } from '../../faults/fault.ts';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { formatBytes } from '../../kernel/format.ts';
-import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
+import type { ConnectTarget, Machine, Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
 import { scriptRefusals } from '../../scenario/scripts.ts';
 import { hasTablesOnDisk } from '../../scenario/server-machine.ts';
@@ -48,7 +48,7 @@ function refuse(path: Finding['path'], what: string, atKey = true): Finding {
   return { path, why: `${what} not implemented`, atKey };
 }
 
-/** Checks that the tables fit on each disk. Every server holds a full copy. */
+/** Checks that the tables and a WAL segment fit on each disk. Every server holds a full copy. */
 function room(scenario: Scenario): Finding[] {
   const taken = new Map<string, number>();
   const pagesByPrimary = new Map<string, number>();
@@ -57,18 +57,32 @@ function room(scenario: Scenario): Finding[] {
     if (!hasTablesOnDisk(scenario, spec)) continue;
     const pages = pagesByPrimary.get(spec.primary) ?? databaseOf(scenario, spec).pages;
     pagesByPrimary.set(spec.primary, pages);
-    const bytes = pages * PAGE_BYTES;
-    const { disk } = scenario.hosts.get(spec.host)!.machine;
-    const all = (taken.get(spec.host) ?? spec.settings.wal_segment_size) + bytes;
-    taken.set(spec.host, all);
-    if (all <= disk.sizeBytes) continue;
-    const [tables, size] = [all, disk.sizeBytes].map(formatBytes);
-    const why =
-      `its tables and WAL need ${tables}, but its disk has ${size}; use a larger disk ` +
-      'or less data';
-    findings.push({ path: ['servers', spec.group ?? spec.name], why, atKey: true });
+    const tables = (taken.get(spec.host) ?? 0) + pages * PAGE_BYTES;
+    taken.set(spec.host, tables);
+    const { machine } = scenario.hosts.get(spec.host)!;
+    const why = explainLackOfRoom(machine, tables, spec.settings.wal_segment_size);
+    if (why !== null)
+      findings.push({ path: ['servers', spec.group ?? spec.name], why, atKey: true });
   }
   return findings;
+}
+
+/** Says which volume is too small for the bytes of the tables or of a segment; null if none is. */
+function explainLackOfRoom(machine: Machine, tables: number, segment: number): string | null {
+  const { disk, walVolumeBytes } = machine;
+  const wal = walVolumeBytes ?? segment;
+  if (wal < segment)
+    return (
+      `a WAL segment needs ${formatBytes(segment)}, but disk.wal_size is ${formatBytes(wal)}; ` +
+      'use a larger WAL volume'
+    );
+  if (tables + wal <= disk.sizeBytes) return null;
+  const what = walVolumeBytes ? `WAL volume (disk.wal_size)` : 'WAL';
+  const [needed, size] = [tables + wal, disk.sizeBytes].map(formatBytes);
+  return (
+    `its tables and ${what} need ${needed}, but its disk has ${size}; use a larger disk ` +
+    'or less data'
+  );
 }
 
 /**

@@ -133,7 +133,7 @@ export function logServers({ cluster, observed }: World): ServerLog[] {
   postgres.panic.observe((at, server) => {
     const { fullDiskPanics, instance } = logs[server]!;
     const { host, wal } = instance.server;
-    if (!host.disk.hasRoom(wal.segments.bytes)) fullDiskPanics.push(toSeconds(at));
+    if (!host.disk.walSpace.hasRoom(wal.segments.bytes)) fullDiskPanics.push(toSeconds(at));
   });
   postgres.slotInvalidated.observe((at, server, slot, cause) => {
     const { lostSlots, instance } = logs[server]!;

@@ -60,9 +60,11 @@ function unroutedRereads({ workload }: Scenario): WarningFinding[] {
 /** A busy server keeps up to max_wal_size of WAL segments, written or recycled. */
 function disksFullOfWal({ servers, hosts }: Scenario): Finding[] {
   return [...servers.values()].flatMap(({ name, group, host, settings, storage }) => {
-    const { sizeBytes } = hosts.get(host)!.machine.disk;
+    const { disk, walVolumeBytes } = hosts.get(host)!.machine;
+    const sizeBytes = walVolumeBytes ?? disk.sizeBytes;
     if (settings.max_wal_size < sizeBytes || storage.kind !== 'local') return [];
-    const why = 'has a disk no larger than max_wal_size, so heavy writes can fill it with WAL';
+    const what = walVolumeBytes ? 'WAL volume' : 'disk';
+    const why = `has a ${what} no larger than max_wal_size, so heavy writes can fill it with WAL`;
     return [{ path: ['servers', group ?? name], why, atKey: true }];
   });
 }

@@ -78,8 +78,8 @@ export const disk = section('disk', {
   ),
   wal_size: optional(
     size,
-    'the part of `size` that is a separate volume for WAL; a drill allows for it, while a run ' +
-      'has one volume; default none',
+    'the part of `size` that is a separate volume for WAL; it fills by itself, but shares the ' +
+      "disk's I/O; default none",
   ),
 });
 

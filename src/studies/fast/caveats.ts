@@ -92,10 +92,15 @@ function partialCycles({ windows }: Parts): Warning[] {
 /** A disk counts as full once another WAL segment does not fit. */
 function fullDisks({ twin: { scenario }, small: { metrics } }: Parts): Warning[] {
   return [...scenario.servers.values()].flatMap(({ name, host, settings }) => {
-    const { sizeBytes } = scenario.hosts.get(host)!.machine.disk;
-    const limit = sizeBytes - settings.wal_segment_size;
-    const isFull = read(metrics).exceeds(`servers.${name}.disk.used.max`, limit);
-    const text = `the disk of ${name} fills during the run`;
+    const { disk, walVolumeBytes } = scenario.hosts.get(host)!.machine;
+    const wal = [...scenario.servers.values()]
+      .filter((each) => each.host === host)
+      .reduce((sum, each) => sum + read(metrics).total(`servers.${each.name}.wal.size.max`), 0);
+    const isWalFull = wal > (walVolumeBytes ?? Infinity) - settings.wal_segment_size;
+    // The data cannot use what the WAL leaves free on its own volume.
+    const limit = disk.sizeBytes - ((walVolumeBytes ?? wal) - wal) - settings.wal_segment_size;
+    const isFull = isWalFull || read(metrics).exceeds(`servers.${name}.disk.used.max`, limit);
+    const text = `the ${isWalFull ? 'WAL volume' : 'disk'} of ${name} fills during the run`;
     return warnIf(isFull, { code: 'disk-full', server: name }, text);
   });
 }

@@ -133,7 +133,9 @@ export function machineFor(
   };
   const limited = service?.volumes?.withLimits?.(kind, sizeBytes, machine) ?? kind;
   const disk = diskSpec(limited, options, machine.instance);
-  return { ...machine, disk, volume: { sizeBytes, iops, throughputBytesPerSecond } };
+  // The new disk is one volume, which is sized for the data and the WAL.
+  const { walVolumeBytes: _, ...rest } = machine;
+  return { ...rest, disk, volume: { sizeBytes, iops, throughputBytesPerSecond } };
 }
 
 function typeOf(instance: Instance, { profile }: Machine) {

@@ -24,8 +24,9 @@ function staticObjection(plan: Plan, candidate: Candidate): string | null {
   const { choice, fixed } = candidate;
   const { current } = plan;
   const days = plan.section?.growth_days ?? 0;
-  const needed = neededBytes(current) + days * current.bytesPerDay;
-  const { sizeBytes } = setupOf(candidate).machine.disk;
+  const { machine } = setupOf(candidate);
+  const needed = neededBytes(current, machine) + days * current.bytesPerDay;
+  const { sizeBytes } = machine.disk;
   if (hasDisk(choice.storage) && sizeBytes < needed) {
     const when = days > 0 ? ` after ${days} days` : '';
     const need = `data and WAL need ${formatBytes(needed)}${when}`;

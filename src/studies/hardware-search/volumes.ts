@@ -34,15 +34,15 @@ const LIMITS = [
   ...TIERS.filter((bytes) => bytes < 1024 * GIB).reverse(),
 ];
 
-/** The space that the data and a full pg_wal need today. */
-export function neededBytes({ dataBytes, walBytes }: Current): number {
-  return dataBytes + walBytes;
+/** The space that the data and a full pg_wal, or the WAL volume of `machine`, need today. */
+export function neededBytes({ dataBytes, walBytes }: Current, machine?: Machine): number {
+  return dataBytes + (machine?.walVolumeBytes ?? walBytes);
 }
 
 /** Returns the days until a choice's disk is full; null if the data or the disk does not fill. */
-export function daysUntilFull(current: Current, choice: Choice, { disk }: Machine): number | null {
+export function daysUntilFull(current: Current, choice: Choice, machine: Machine): number | null {
   if (!hasDisk(choice.storage) || current.bytesPerDay === 0) return null;
-  return Math.floor((disk.sizeBytes - neededBytes(current)) / current.bytesPerDay);
+  return Math.floor((machine.disk.sizeBytes - neededBytes(current, machine)) / current.bytesPerDay);
 }
 
 export function plain(kind: string): DiskChoice {

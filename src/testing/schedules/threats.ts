@@ -169,7 +169,7 @@ function planAbsence(schedule: Schedule, primary: Member): Absence | null {
   const size = bytes + wal.segmentBytes;
   const fitsTime = span <= LONGEST_ABSENCE && schedule.hasRoom(2, span / phases.failover);
   // A full disk would be another fault.
-  const fitsDisk = size <= LARGEST_BURST && host.disk.hasRoom(2 * size);
+  const fitsDisk = size <= LARGEST_BURST && host.disk.walSpace.hasRoom(2 * size);
   const isLight = fillTime > settings.checkpoint_timeout;
   const burst = isLight && fitsTime && fitsDisk && space.burstOn(primary.name, size);
   if (burst) return { span, burst };

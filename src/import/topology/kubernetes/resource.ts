@@ -90,7 +90,7 @@ export function podResources(resources: unknown, volumes: readonly string[]): Re
 /** Records that a WAL volume of `size` has become a part of the one disk of `hardware`. */
 export function noteWalVolume(draft: Draft, source: string, hardware: string, size: string): void {
   const { notes } = draft;
-  notes.guessed(source, 'the data and the WAL share one disk', 'wal-disk', [
+  notes.guessed(source, 'the data and the WAL share the I/O of one disk', 'wal-disk', [
     'hardware',
     hardware,
     'disk',

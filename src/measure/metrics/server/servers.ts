@@ -181,7 +181,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     gauge(
       'disk.used',
       lower('space', 'disk used'),
-      'Used space on the host’s volume: data, WAL and anything else.',
+      'Used space on the host’s volumes: data, WAL and anything else.',
     ),
   ),
   {
@@ -473,7 +473,7 @@ class ServerMeter {
     this.disk = server.host.disk.usage();
     this.walSize = new Gauge(run.clock, server.wal.segments.bytes);
     this.backlog = new Gauge(run.clock);
-    this.used = new Gauge(run.clock, server.host.disk.occupiedBytes);
+    this.used = new Gauge(run.clock, server.host.disk.totalOccupiedBytes);
     this.before = countsOf(server);
     this.remember();
   }
@@ -488,7 +488,7 @@ class ServerMeter {
   }
 
   sampleDisk(): void {
-    this.used.set(this.server.host.disk.occupiedBytes);
+    this.used.set(this.server.host.disk.totalOccupiedBytes);
   }
 
   report(sheet: MetricSheet, now: Nanoseconds): void {

@@ -80,7 +80,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   '42P05': pooledStatement,
   '53100': ({ evidence, error, route: { servers } }) =>
     servers[0]
-      ? leadingTo(explainFullDisk(evidence, servers[0], error.from), 'no file can grow')
+      ? leadingTo(explainFullDisk(evidence, servers[0], error.from, 'data'), 'no file can grow')
       : null,
   '53200': outOfMemory,
   '53300': (inquiry) => serverLimit(inquiry) ?? proxyLimit(inquiry),

@@ -14,17 +14,29 @@ import { lossOf, momentBefore, whySlotStalls, whySlotTrails } from '../replicati
 import type { ServerLog } from '../server-log.ts';
 import { causedBy, hitsPostgres } from './suspects.ts';
 
-export function explainFullDisk(evidence: Evidence, server: ServerLog, at: number): Explanation {
+/** `files` are those that could not grow, which matters if the WAL has its own volume. */
+export function explainFullDisk(
+  evidence: Evidence,
+  server: ServerLog,
+  at: number,
+  files: 'wal' | 'data' = 'wal',
+): Explanation {
   const { faults } = evidence.log;
   const { name, host } = server;
   const now = { from: at, until: at };
   const filled = faults.on(['disk space'], now).find(({ hosts }) => hosts.has(host));
   if (filled) return filled.blamed;
-  const kept = retainedWal(evidence, server, at)?.cause;
-  if (kept) return causedBy(kept.kind, kept.subject, `the disk of ${name} fills up: ${kept.text}`);
+  const { disk } = server.instance.server.host;
+  const volume = disk.walSpace === disk ? 'disk' : files === 'wal' ? 'WAL volume' : 'data volume';
+  const fills = `the ${volume} of ${name} fills up`;
+  const kept = volume === 'data volume' ? null : retainedWal(evidence, server, at)?.cause;
+  if (kept) return causedBy(kept.kind, kept.subject, `${fills}: ${kept.text}`);
   const cause = faults.on(['load'], now).findLast((each) => hitsPostgres(each, server))?.blamed;
-  if (cause) return leadingTo(cause, `the disk of ${name} fills up`);
-  return causedBy('data size', name, `the tables and the WAL of ${name} outgrow its disk`);
+  if (cause) return leadingTo(cause, fills);
+  if (volume === 'WAL volume')
+    return causedBy('wal size', name, `${fills} before a checkpoint can remove old WAL`);
+  const what = volume === 'disk' ? 'the tables and the WAL' : 'the tables';
+  return causedBy('data size', name, `${what} of ${name} outgrow its ${volume}`);
 }
 
 export interface RetainedWal {

@@ -71,8 +71,8 @@ export const DETAIL_KINDS = {
   ),
   'wal-disk': kind(
     PERFORMANCE,
-    'The model has one disk for each server.',
-    'The data and the WAL are assumed to share one disk.',
+    "A WAL volume has its own space, but shares the I/O of the server's disk.",
+    'The data and the WAL are assumed to share the I/O of one disk.',
   ),
   'server-hardware': kind(
     SIZING,

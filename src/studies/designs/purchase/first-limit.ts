@@ -3,7 +3,7 @@
 import { WARRANTY_DAYS } from '../../../hardware/presets/own-servers.ts';
 import { ROUNDING } from '../../hardware-search/common/margin.ts';
 import { wantedMemoryBytes } from '../../hardware-search/common/suitability.ts';
-import { ROOM } from '../../hardware-search/volumes.ts';
+import { neededBytes, ROOM } from '../../hardware-search/volumes.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { findFirstDay, YEAR_DAYS } from '../growth.ts';
 import { measureNeeds } from './needs.ts';
@@ -57,7 +57,8 @@ export function findFirstLimit(
     {
       resource: 'disk space',
       margin: 1 / ROOM,
-      useOn: (day) => (dataOn(day) + current.walBytes) / machine.disk.sizeBytes,
+      useOn: (day) =>
+        neededBytes({ ...current, dataBytes: dataOn(day) }, machine) / machine.disk.sizeBytes,
     },
     // Caches always fill the memory, so it counts only if it becomes too small.
     ...(memory.useOn(HORIZON_DAYS) > 1 ? [memory] : []),

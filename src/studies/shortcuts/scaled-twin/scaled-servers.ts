@@ -95,11 +95,12 @@ function scaledSettings(settings: PostgresSettings, factor: number): PostgresSet
 
 /** The disk loses its burst credits and keeps its burst speed; `credits.ts` follows the credits. */
 function scaledMachine(machine: Machine, backends: number, factor: number): Machine {
-  const { disk, memoryBytes } = machine;
+  const { disk, memoryBytes, walVolumeBytes } = machine;
   const reserved = Math.min(memoryBytes, backends * BACKEND_BYTES);
   return {
     ...machine,
     memoryBytes: Math.round(reserved + (memoryBytes - reserved) / factor),
+    ...(walVolumeBytes && { walVolumeBytes: Math.round(walVolumeBytes / factor) }),
     disk: {
       ...disk,
       sizeBytes: Math.round(disk.sizeBytes / factor),
