@@ -89,6 +89,26 @@ export function destinationOf(scenario: Scenario, name: string): Destination {
   return follow(name, []);
 }
 
+/** Returns the servers that a target's reads and writes can reach before any failover. */
+export function serversBehind(scenario: Scenario, target: ConnectTarget): string[] {
+  const { servers, workload } = scenario;
+  const endpoints = endpointsOf(scenario);
+  const onward = [...endpointsUsed(scenario, [target])].flatMap((name) =>
+    onwardTargets(endpoints.get(name)),
+  );
+  const reached = [target, ...onward].flatMap((each) => {
+    const names = hostsIn(each).flatMap((name) => destinationOf(scenario, name).servers);
+    const wantsPrimary =
+      each.kind === 'hosts' && ['read-write', 'primary'].includes(each.target_session_attrs);
+    return wantsPrimary ? names.map((name) => servers.get(name)!.primary) : names;
+  });
+  // A route that has its own servers for reads sends the writes to their primary.
+  const isSplit = [...endpointsUsed(scenario, [target])].some((name) => endpoints.get(name)?.reads);
+  const writers = isSplit ? reached.map((name) => servers.get(name)!.primary) : [];
+  const shards = workload.layout ? [...servers.values()].map(({ primary }) => primary) : [];
+  return [...new Set([...reached, ...writers, ...shards])];
+}
+
 /** Returns the servers and endpoints that a target names. */
 export function hostsIn(target: ConnectTarget): readonly string[] {
   if (target.kind === 'server') return [target.server];

@@ -13,7 +13,7 @@ import {
   SECTIONS,
   SYNONYMS,
 } from './catalog.ts';
-import { OFFERS, unusedEndpoints } from './endpoints.ts';
+import { OFFERS, serversBehind, unusedEndpoints } from './endpoints.ts';
 import {
   definitionOf,
   FAULT_SCHEMAS,
@@ -126,6 +126,7 @@ export const catalog: Catalog = {
     ...COMPONENTS.flatMap((each) => each.faultCaveats?.(scenario) ?? []),
   ],
   unusedEndpoints,
+  serversBehind,
   whyUnmeasured: (metric, scenario) =>
     COMPONENTS.flatMap((each) => each.whyUnmeasured?.(metric, scenario) ?? [])[0] ?? null,
 };

@@ -78,6 +78,8 @@ export interface Catalog {
   lint(scenario: Scenario, file: ScenarioFile): WarningFinding[];
   /** Returns a warning for each endpoint of `base` to which none of the runs connects. */
   unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Finding[];
+  /** Returns the servers that a target's statements can reach before any failover. */
+  serversBehind(scenario: Scenario, target: ConnectTarget): string[];
   /** Returns why the scenario does not measure a component's metric, or null. */
   whyUnmeasured(metric: string, scenario: Scenario): string | null;
 }

@@ -14,6 +14,7 @@ import {
   SECOND,
   Signal,
 } from '../../kernel/index.ts';
+import { isAutovacuumActive } from '../guc/modelled-settings.ts';
 import type { Table, TableChange } from '../heap/relation.ts';
 import { SKIP_PAGES_THRESHOLD } from '../heap/vacuum-skip.ts';
 import type { LockOutcome } from '../locking/lock-manager.ts';
@@ -88,7 +89,7 @@ export class Autovacuum {
     const { context, settings, host, group, name } = this.server;
     this.updateLimits();
     const hasTables = this.statistics.length > 0 || this.server.rows.isUsed;
-    if (!settings.autovacuum || !hasTables) return;
+    if (!isAutovacuumActive(settings) || !hasTables) return;
     const naptime = settings.autovacuum_naptime;
     const share = hasRunForLong ? context.sim.random(`servers/${name}/autovacuum`).uniform() : 1;
     const first = context.sim.now + Math.ceil(share * naptime);
@@ -183,7 +184,7 @@ export class Autovacuum {
 
   /** PMSIGNAL_START_AUTOVAC_LAUNCHER. A running launcher keeps to its naptime. */
   private requestWorker(): void {
-    if (!this.server.settings.autovacuum && this.workers.length === 0) this.startWorker();
+    if (!isAutovacuumActive(this.server.settings) && this.workers.length === 0) this.startWorker();
   }
 
   /** vac_update_datfrozenxid. */

@@ -2,8 +2,10 @@
  * Derives a vacuum's throttle, memory, ring and freeze parameters from the server's settings and
  * the table's storage parameters, in the form that `../heap/` expects.
  */
+
 import { MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
 import { BufferRing, ringBuffers } from '../buffers/rings.ts';
+import { isAutovacuumActive } from '../guc/modelled-settings.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { FreezeSettings } from '../heap/freezing.ts';
 import type { TableOptions } from '../heap/table-options.ts';
@@ -90,7 +92,7 @@ export function autovacuumSettings(
 
 function commonSettings(settings: PostgresSettings): AutovacuumSettings {
   return {
-    autovacuum: settings.autovacuum,
+    autovacuum: isAutovacuumActive(settings),
     autovacuum_vacuum_threshold: settings.autovacuum_vacuum_threshold,
     autovacuum_vacuum_scale_factor: settings.autovacuum_vacuum_scale_factor,
     autovacuum_vacuum_max_threshold: settings.autovacuum_vacuum_max_threshold, // since 18

@@ -65,6 +65,8 @@ export class AutovacuumWorker {
     const { tables } = server.storage;
     yield* process.work(server.costs.backendStart);
     yield* process.proc.connect();
+    const { post_auth_delay: delay } = server.settings;
+    if (delay > 0) yield server.context.sim.hold(delay);
     const listed = tables.flatMap((_, index) => (wants(this.needs(index)) ? [index] : []));
     for (const index of listed) {
       if (process.stopped === 'terminated') break;

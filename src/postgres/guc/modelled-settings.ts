@@ -68,6 +68,7 @@ export const MODELLED = {
   max_sync_workers_per_subscription: 'number',
   max_worker_processes: 'number',
   autovacuum: 'boolean',
+  track_counts: 'boolean',
   autovacuum_max_workers: 'number',
   autovacuum_worker_slots: 'number',
   autovacuum_naptime: 'time',
@@ -118,6 +119,8 @@ export const MODELLED = {
   idle_in_transaction_session_timeout: 'time',
   idle_session_timeout: 'time',
   authentication_timeout: 'time',
+  pre_auth_delay: 'time',
+  post_auth_delay: 'time',
   password_encryption: 'string',
   transaction_timeout: 'time',
   subtransaction_buffers: 'bytes',
@@ -145,6 +148,11 @@ interface Measured {
 export type ModelledSettings = {
   readonly [Name in keyof typeof MODELLED]: Measured[(typeof MODELLED)[Name]];
 };
+
+/** Whether routine vacuums run, which needs the statistics (autovacuum.c: AutoVacuumingActive). */
+export function isAutovacuumActive(settings: ModelledSettings): boolean {
+  return settings.autovacuum && settings.track_counts;
+}
 
 /** The number of connection slots open to unprivileged users (postinit.c: InitPostgres). */
 export function connectionsForAll(settings: ModelledSettings): number {

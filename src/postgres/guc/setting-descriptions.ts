@@ -2,7 +2,8 @@
 export const SETTING_DESCRIPTIONS: Readonly<Record<string, string>> = {
   shared_buffers: 'the size of the shared buffer cache',
   huge_pages:
-    'whether shared memory uses huge pages, which avoids page faults and large page tables',
+    'with `on`, backends need no page tables for shared buffers, which saves memory, and skip a ' +
+    "profile's `page_fault` cost; `try` runs as `off`",
   max_files_per_process: 'the files that a backend keeps open; further ones are reopened on use',
   max_connections: 'the maximum number of client connections',
   superuser_reserved_connections:
@@ -73,6 +74,7 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<string, string>> = {
   max_logical_replication_workers: 'the maximum number of apply and table synchronization workers',
   max_sync_workers_per_subscription: 'the tables that a subscription copies at once',
   max_worker_processes: 'the maximum number of background workers',
+  track_counts: 'whether changes to tables are counted, which routine autovacuums need',
   autovacuum: 'whether tables are vacuumed and analyzed automatically',
   autovacuum_max_workers: 'the autovacuum workers that may run at once',
   autovacuum_worker_slots: 'the upper limit for autovacuum_max_workers',
@@ -139,6 +141,8 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<string, string>> = {
   idle_in_transaction_session_timeout:
     'the idle time in a transaction after which a session is terminated',
   idle_session_timeout: 'the idle time outside a transaction after which a session is terminated',
+  pre_auth_delay: 'the wait of each new connection before it authenticates',
+  post_auth_delay: 'the wait of each new session after it has authenticated',
   authentication_timeout: 'the time that a client has to authenticate',
   ssl: 'whether the server accepts TLS connections',
   password_encryption: 'the password hash, which sets the cost of authentication',

@@ -24,12 +24,14 @@ const REQUESTS = { none: [], password: [PASSWORD], scram: [SCRAM, SCRAM] } as co
 
 /**
  * Returns true once the session is ready. authentication_timeout applies to the startup packet,
- * then again to all exchanges together. A client that sends no packet gets no error message.
+ * then again to all exchanges together, but not to pre_auth_delay and post_auth_delay. A client
+ * that sends no packet gets no error message.
  */
 export function* authenticate(backend: Backend) {
   const { server, endpoint } = backend;
   const { sim } = server.context;
-  const { authentication_timeout: timeout } = server.settings;
+  const { authentication_timeout: timeout, pre_auth_delay, post_auth_delay } = server.settings;
+  if (pre_auth_delay > 0) yield sim.hold(pre_auth_delay);
   const startsBy = sim.now + timeout;
   const { load } = server.costs;
   const { peer } = endpoint;
@@ -64,6 +66,7 @@ export function* authenticate(backend: Backend) {
     endpoint.send(ERRORS.noDatabase, RESULT_BYTES); // postinit.c: InitPostgres checks only now
     return false;
   }
+  if (post_auth_delay > 0) yield sim.hold(post_auth_delay);
   const { inRecovery: inHotStandby } = server;
   const { isReadOnly } = backend.transaction;
   const ready: WireMessage = { type: 'ready', inHotStandby, isReadOnly, key: backend };

@@ -17,6 +17,8 @@ export function signalBackend(server: Server, { key }: CancelRequest): void {
 /** The child process for a connection whose first packet is a cancel request. */
 export function* serveCancelRequest(server: Server, endpoint: Endpoint<WireMessage>): Process {
   const { inbox } = endpoint;
+  const { pre_auth_delay: delay } = server.settings;
+  if (delay > 0) yield server.context.sim.hold(delay);
   let packet = inbox.take();
   for (; packet === undefined; packet = inbox.take()) yield inbox.receive();
   if (packet.message?.type === 'cancel') signalBackend(server, packet.message);

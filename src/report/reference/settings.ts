@@ -3,14 +3,14 @@ import { PLANNER_SETTINGS } from '../../sql/script/planner-settings.ts';
 import { byTopic, type Entry, type Listing, splitDefault } from './listing.ts';
 
 const TOPICS: readonly (readonly [string, RegExp])[] = [
-  ['Connections', /connection|^tcp_|^authentication|^password/],
+  ['Connections', /connection|^tcp_|^authentication|_auth_|^password/],
   [
     'Replication',
     /standby|replication|slot_|^wal_(sender|receiver|retrieve|keep)|senders|^logical|subscription/,
   ],
   ['Recovery and archiving', /^(recovery|archive|restore|restart)_|^wal_decode/],
   ['WAL and checkpoints', /wal_|commit$|^commit_|^fsync|^full_page|^checkpoint|^data_checksums/],
-  ['Vacuum', /vacuum|statistics_target/],
+  ['Vacuum', /vacuum|statistics_target|^track_counts/],
   ['Transactions, locks and timeouts', /transaction(?!_buffers)|locks|timeout/],
   ['Query planning', new RegExp(`^(?!work_mem)(plan_cache_mode|${PLANNER_SETTINGS.join('|')})$`)],
 ];
@@ -32,6 +32,10 @@ export function settingListing(): Listing {
         'ranges of postgresql.conf. A setting that is not modelled is accepted with a warning.',
       'The defaults are those of PostgreSQL. Patroni, pg_auto_failover and CloudNativePG change ' +
         'some of them, such as wal_keep_size and wal_log_hints, as the real tools do.',
+      "All servers run the plans that the first primary's settings give, and pgbench's tables " +
+        'have fixed plans. A planner setting that could change the plans of a server that ' +
+        'clients query is a gap. Ordinary tuning cannot change a lookup by primary key.',
+      '`huge_pages = on` only saves memory, unless a profile gives `costs.page_fault`.',
     ],
   };
 }

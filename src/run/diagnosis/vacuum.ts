@@ -79,6 +79,8 @@ export function explainDeadRows(evidence: Evidence, log: ServerLog, table: strin
 export function disabledVacuum({ name, instance }: ServerLog, table: string): Explanation | null {
   const { settings, storage } = instance.server;
   if (!settings.autovacuum) return causedBy('autovacuum off', name, 'autovacuum is off');
+  if (!settings.track_counts)
+    return causedBy('autovacuum off', name, 'track_counts is off, which stops autovacuum');
   const { options } =
     storage.tables.find((each) => each.definition.name === table)?.definition ?? {};
   if (options?.autovacuum_enabled !== false) return null;

@@ -1,5 +1,7 @@
 /** Watches the checkpoint and vacuum cycles, which are too slow to show in a short run. */
+
 import { type Nanoseconds, NEVER, SECOND, toSeconds } from '../../kernel/index.ts';
+import { isAutovacuumActive } from '../../postgres/guc/modelled-settings.ts';
 import type { Server } from '../../postgres/server.ts';
 import { BURST_PERIOD } from '../../postgres/steady/dirty-page-cache.ts';
 import { checkpointSegments } from '../../postgres/wal/retention.ts';
@@ -99,7 +101,7 @@ export class SlowCycles {
 
   /** Returns the tables not vacuumed yet whose dead tuples would reach the threshold in time. */
   private unvacuumed({ settings, storage, autovacuum }: Server): string[] {
-    if (!settings.autovacuum) return [];
+    if (!isAutovacuumActive(settings)) return [];
     const growth = this.scenario.duration / this.world.sim.now;
     const { autovacuum_vacuum_threshold: base, autovacuum_vacuum_scale_factor: share } = settings;
     return storage.tables

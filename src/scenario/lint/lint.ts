@@ -13,6 +13,8 @@ import type { ClientGroup } from '../workload-model.ts';
 import { ignoredKeys, ignoredPgbenchKeys, UNSHARDED } from './ignored.ts';
 import { loadWarnings } from './load.ts';
 import { lockstepWarnings } from './lockstep.ts';
+import { loginDelayWarnings } from './login-delays.ts';
+import { plannerSettingWarnings } from './planner-settings.ts';
 import { queueWarnings } from './queues.ts';
 import { scriptWarnings } from './scripts.ts';
 import { statementWarnings } from './statements.ts';
@@ -37,6 +39,8 @@ export function lint(scenario: Scenario, file: ScenarioFile, catalog: Catalog): 
     ...withGap('ignored-key', 'none', unusedOptions(scenario)),
     ...omissions('approximated-sql', scriptWarnings(scenario, scripts)),
     ...omissions('approximated-sql', statementWarnings(scenario, scripts)),
+    ...plannerSettingWarnings(scenario, file, catalog, scripts),
+    ...loginDelayWarnings(scenario, file),
     ...loadWarnings(scenario, file),
     ...withGap('approximated-sql', 'plan', [...queues, ...rowsFoundAgain(scenario).filter(isNew)]),
     ...statisticsWarnings(scenario, catalog),

@@ -50,8 +50,9 @@ describe('wraparound measures by xid age', () => {
     expect(age(bench) < 1000).toBe(forced === 1);
   });
 
-  test('200 M with autovacuum off: every 65,536th xid starts a worker', () => {
-    const bench = aged(200 * M + 1, { settings: { autovacuum: false } });
+  const SWITCHES = ['autovacuum', 'track_counts'];
+  test.each(SWITCHES)('200 M with %s off: every 65,536th xid starts a worker', (name) => {
+    const bench = aged(200 * M + 1, { settings: { [name]: false } });
     const to = Math.ceil(bench.server.procArray.array.nextXid / 65_536) * 65_536;
     let started = 0;
     bench.events.autovacuumWorkers.observe((_, __, count) => {

@@ -45,8 +45,8 @@ describe('launcher and workers', () => {
     expect(starts(workers)).toEqual([67 * S, 127 * S, 187 * S]);
   });
 
-  test('autovacuum = off starts no worker', () => {
-    const { bench, workers } = watch({ tables: [table(0, 100)], settings: { autovacuum: false } });
+  test.each(['autovacuum', 'track_counts'])('%s = off starts no worker', (name) => {
+    const { bench, workers } = watch({ tables: [table(0, 100)], settings: { [name]: false } });
     bench.change(0, 'delete', every(1, 100));
     bench.sim.run(1000 * S);
     expect(workers).toEqual([]);

@@ -1,4 +1,5 @@
 /** The rows of pg_stat_activity for the processes that serve no SQL client. */
+import { isAutovacuumActive } from '../../../postgres/guc/modelled-settings.ts';
 import { isSince } from '../../../postgres/guc/settings.ts';
 import { formatLsn, type Lsn } from '../../../postgres/lsn.ts';
 import type { Instance } from '../../../replication/instance.ts';
@@ -39,7 +40,7 @@ export function listBackground(instance: Instance, processes: Processes): Row[] 
     });
   };
 
-  if (!inRecovery && settings.autovacuum)
+  if (!inRecovery && isAutovacuumActive(settings))
     add('autovacuum launcher', 'Activity.AutovacuumMain', primarySince);
   if (!inRecovery && settings['max_logical_replication_workers'] && settings.max_worker_processes)
     add('logical replication launcher', 'Activity.LogicalLauncherMain', primarySince, SUPERUSER);

@@ -4,6 +4,7 @@ import { formatLsn } from '../../../postgres/lsn.ts';
 import { CONFLICT_REASONS } from '../../../postgres/protocol/recovery-conflict.ts';
 import type { RowSession } from '../../../postgres/rows/row-session.ts';
 import { DATABASE_OID } from '../../../postgres/rows/server-messages.ts';
+import { RowCounters } from '../../../postgres/rows/server-rows.ts';
 import { isTable } from '../../../postgres/rows/table-shape.ts';
 import type { Value } from '../../../postgres/rows/values.ts';
 import type { Instance } from '../../../replication/instance.ts';
@@ -133,7 +134,8 @@ function markLostCounts(row: Row): Row {
 function listTables(session: RowSession): Row[] {
   const tables = session.listTables().filter(({ shape }) => isTable(shape));
   return tables.map(({ oid, shape }) => {
-    const counters = session.backend.server.rows.countersOf(oid);
+    const { rows, settings } = session.backend.server;
+    const counters = settings.track_counts ? rows.countersOf(oid) : new RowCounters();
     const { sequential, read, indexed, fetched } = counters.scans.publish();
     return {
       relid: oid,
