@@ -23,6 +23,7 @@ import type { ServerContext } from './context.ts';
 import { type CostProfile, type Costs, costsOf, DEFAULT_COSTS } from './costs.ts';
 import { SERVER_STATES, type ServerState } from './events.ts';
 import type { Calling, ReplicationCall } from './executor/server-calls.ts';
+import type { SequenceLog } from './executor/xid-calls.ts';
 import type { PostgresSettings } from './guc/settings.ts';
 import type { Table } from './heap/relation.ts';
 import type { RowLifetimes } from './heap/row-lifetimes.ts';
@@ -117,6 +118,8 @@ export class Server implements Listener<WireMessage> {
   readonly notifications = new Notifications(this);
   /** The tables that steps have created. */
   readonly rows: ServerRows = new ServerRows(this);
+  /** By the name of a sequence that a workload's call has advanced. */
+  readonly sequenceLogs = new Map<string, SequenceLog>();
   readonly prepared = new PreparedTransactions(this);
   /** Temporary files of sorts and hashes: total files and pages, and files now open. */
   readonly temporary = { files: 0, pages: 0, open: 0 };

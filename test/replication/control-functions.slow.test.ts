@@ -119,8 +119,8 @@ describe('functions that act on the server', () => {
   });
 
   test.each([
-    ['SELECT pg_terminate_backend(7)', 'side effect that is not simulated'],
-    ["SELECT nextval('ids')", 'side effect that is not simulated'],
+    ['SELECT pg_terminate_backend(7)', 'is not simulated'],
+    ["SELECT nextval('ids') FROM pgbench_tellers", 'always writes WAL'],
     ["SELECT pg_create_physical_replication_slot('a', true, true)", 'temporary slots'],
     ["SELECT pg_drop_replication_slot('a' || 'b')", 'slot_name is not a literal'],
     ["SELECT pg_prewarm('pgbench_accounts', 'read')", "only the mode 'buffer'"],

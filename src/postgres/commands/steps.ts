@@ -144,7 +144,13 @@ export interface CheckDependents {
 }
 
 export type CommandStep =
-  | (Target & { readonly kind: 'lock'; readonly mode: LockMode; readonly nowait?: boolean })
+  | (Target & {
+      readonly kind: 'lock';
+      readonly mode: LockMode;
+      readonly nowait?: boolean;
+      /** The first version of Postgres that takes the lock. */
+      readonly since?: number;
+    })
   /** Resolves the name of a table for VACUUM or ANALYZE, under a brief lock. */
   | { readonly kind: 'look up'; readonly table: number }
   /** Writes catalog rows about a table. */

@@ -2,9 +2,11 @@
  * Runs LOCK TABLE, DDL and maintenance statements, which are compiled into steps
  * (`commands/steps.ts`). See `commands/README.md`.
  */
+
 import { gatherStatistics } from '../autovacuum/analyze.ts';
 import { MaintenanceProcess } from '../autovacuum/process.ts';
 import { costDelay } from '../autovacuum/vacuum-settings.ts';
+import { isSince } from '../guc/settings.ts';
 import { ROW_EXCLUSIVE } from '../locking/lock-modes.ts';
 import type { PartsExecutor } from '../partitioning/append.ts';
 import { changePartition } from '../partitioning/definition.ts';
@@ -81,7 +83,10 @@ function refusalOf(
 }
 
 function* runStep(runner: PartsExecutor, statement: Statement, step: CommandStep): Running {
-  if (step.kind === 'lock') return yield* lockTable(runner, step, step.mode, step.nowait);
+  if (step.kind === 'lock') {
+    if (!isSince(runner.server.settings, step.since ?? 0)) return;
+    return yield* lockTable(runner, step, step.mode, step.nowait);
+  }
   if ('isPart' in step && !exists(runner, step)) return;
   const { server, changes } = runner;
   switch (step.kind) {

@@ -149,7 +149,7 @@ export class RoutineRunner {
     return null;
   }
 
-  /** Sleeps or notifies. */
+  /** Sleeps, notifies or takes a transaction ID. */
   *apply(effects: SessionEffects): Running {
     return (yield* this.pay()) ?? (yield* applyEffects(this.backend!, effects));
   }

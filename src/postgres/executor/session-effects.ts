@@ -13,6 +13,7 @@ import type { Backend } from '../protocol/backend.ts';
 import { ERRORS, type ErrorResponse, type TransactionSettings } from '../protocol/statement.ts';
 import { CPU, PG_SLEEP } from '../waits.ts';
 import { callServer, type ServerCall } from './server-calls.ts';
+import { callForXid, type XidCall } from './xid-calls.ts';
 
 /** Effects that follow the statement's work on tables, before its transaction ends. */
 export interface SessionEffects {
@@ -25,6 +26,7 @@ export interface SessionEffects {
   readonly receivesRows?: boolean;
   readonly discardsAll?: boolean;
   readonly calls?: readonly ServerCall[];
+  readonly xidCalls?: readonly XidCall[];
 }
 
 type Finishing = Generator<undefined, ErrorResponse | null, undefined>;
@@ -48,6 +50,10 @@ export function* applyEffects(backend: Backend, effects: SessionEffects): Finish
   }
   for (const settings of effects.settings ?? []) {
     const error = transaction.set(settings);
+    if (error !== null) return error;
+  }
+  for (const call of effects.xidCalls ?? []) {
+    const error = callForXid(backend, call);
     if (error !== null) return error;
   }
   for (const call of effects.calls ?? []) {

@@ -187,7 +187,7 @@ export class Backend implements LockClient {
           meter.executed(isDelegated, this.replySize.add(statement, this.answer, isDelegated));
           let record = statement.commit;
           if (rest === 'commit' && transaction.notifies) {
-            if (!transaction.hasXid) record = null;
+            if (!transaction.hasWritten) record = null;
             rest = yield* this.queueNotifications();
           }
           if (rest === 'commit') while (transaction.commit.advance(this, record)) yield;
@@ -268,7 +268,7 @@ export class Backend implements LockClient {
    */
   private *queueNotifications(): Generator<undefined, Rest, undefined> {
     const { transaction } = this;
-    if (!transaction.hasXid) transaction.settings.set({ synchronousCommit: 'off' });
+    if (!transaction.hasWritten) transaction.settings.set({ synchronousCommit: 'off' });
     const error = yield* lockNotifyQueue(this);
     if (error === null) return 'commit';
     this.endTransaction();

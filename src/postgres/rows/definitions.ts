@@ -1,6 +1,7 @@
 /** Changes of the catalog, and sequences. */
 
 import { ACCESS_EXCLUSIVE, SHARE } from '../locking/lock-modes.ts';
+import { LOGGED_SEQUENCE_VALUES } from '../wal/record-sizes.ts';
 import { checkExistingRows } from './constraints.ts';
 import { FIRST_OID, type StoredTable } from './contents.ts';
 import { awaitTransaction, lockRelation } from './locking.ts';
@@ -19,8 +20,8 @@ import type { RowView } from './view.ts';
 const MAX_TABLES = 500;
 /** One record of about a row of pg_class stands for all catalog rows of a command. */
 const CATALOG_BYTES = 160;
-/** SEQ_LOG_VALS: the values that a sequence logs in advance, and skips after a crash. */
-const LOGGED_AHEAD = 32n;
+/** A sequence skips these values after a crash. */
+const LOGGED_AHEAD = BigInt(LOGGED_SEQUENCE_VALUES);
 
 /**
  * Logs a table's new definition, or with a null shape its end. The default is a new, empty file.

@@ -82,3 +82,8 @@ export const COMMIT_BYTES = RECORD + MAIN_HEADER + 8;
 
 /** An AccessExclusiveLock in WAL, for standbys (standby.c:LogStandbyLock, one lock). */
 export const STANDBY_LOCK_BYTES = 42;
+
+/** The record of a sequence's state (sequence.c: xl_seq_rec and the sequence's tuple). */
+export const SEQUENCE_BYTES = 99;
+/** The further values that a record of nextval covers (sequence.c: SEQ_LOG_VALS). */
+export const LOGGED_SEQUENCE_VALUES = 32;

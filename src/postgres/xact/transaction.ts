@@ -104,6 +104,10 @@ export class Transaction {
     this.applied = this.settings.now;
   }
 
+  get hasWritten(): boolean {
+    return this.hasXid && !this.hasOnlyXid;
+  }
+
   /** transaction_read_only. A default that is SET in a block applies from the next transaction. */
   get isReadOnly(): boolean {
     const { now, atStart } = this.settings;

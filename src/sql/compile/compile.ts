@@ -9,7 +9,7 @@
  * the plan that plancache.c (choose_custom_plan) settles on after five executions.
  */
 import type { StatementDetails, Verb } from '../../postgres/protocol/statement.ts';
-import { Refusal } from '../script/problem.ts';
+import { Refusal, warningAt } from '../script/problem.ts';
 import { PLAIN, type Rows, type Template } from '../script/template.ts';
 import { seriesTimeOf, withoutSeries } from './expressions/series.ts';
 import { generaliser } from './generalize.ts';
@@ -59,6 +59,10 @@ export function templateOf(
   const template = compiled(own, simulated, world, settings);
   const context = new Compiler(own, simulated.generic, world, settings);
   const warnings = [...ofCatalogs, ...ofKeys, ...rowLockWarnings(simulated.generic, context)];
+  if (template.relation === null && simulated.generic['One-Time Filter'] === 'false') {
+    const why = 'locks no table here, because its condition is always false';
+    warnings.push(warningAt(statement.tokens[0]!, why, 'waits'));
+  }
   const seriesTime = settings.asTrees ? undefined : seriesTimeOf(simulated.generic, context);
   return {
     ...template,

@@ -1,8 +1,10 @@
 /** Interprets a parsed script, with one program counter per session. */
+
 import { type Nanoseconds, NEVER, Random } from '../../kernel/index.ts';
 import { batchOf } from '../../postgres/protocol/batch.ts';
 import type { Statement } from '../../postgres/protocol/statement.ts';
 import type { Execution, Script, ScriptClient, ScriptStep } from '../../workload/script.ts';
+import { commitRecord } from '../../workload/script.ts';
 import type { Expression } from './pgbench/expression.ts';
 import type { Environment } from './pgbench/functions.ts';
 import { isTrue, toInteger, type Value } from './pgbench/values.ts';
@@ -158,7 +160,8 @@ class ProgramExecution implements Execution {
     const place = storesResult ? environment.random.uniform() : 0;
     const result = storesResult ? { isEmpty: false, relation: -1, row: -1, place } : null;
     if (result !== null) this.environment = { ...environment, result };
-    return { ...filled, details: { ...(filled.details ?? PLAIN), effects, result } };
+    const commit = filled.commit ?? (effects?.xidCalls ? commitRecord() : null);
+    return { ...filled, commit, details: { ...(filled.details ?? PLAIN), effects, result } };
   }
 
   private timeOf(amount: Expression, unit: Nanoseconds): Nanoseconds | undefined {

@@ -129,6 +129,8 @@ export interface Template {
   readonly clauses?: Clauses;
   /** Its routines change or lock rows, whatever its own verb is. */
   readonly writes?: true;
+  /** Its routines call a function that can take a transaction ID. */
+  readonly takesXid?: true;
   /** The name of a prepared transaction. */
   readonly gid?: (environment: Environment) => string;
   /** INSERT on pgbench's tables: each row's columns whose value is a variable or a number. */
@@ -463,8 +465,8 @@ function rangeOf(first: number, last: number) {
 }
 
 /** Whether the statement may commit: a COMMIT, or a write outside a transaction block. */
-function mayCommit({ verb, details, writes }: Template): boolean {
-  if (writes) return true;
+function mayCommit({ verb, details, writes, takesXid }: Template): boolean {
+  if (writes || takesXid) return true;
   if (verb === 'select') return (details?.rowLock ?? null) !== null;
   return verb === 'commit' || verb === 'commit prepared' || changes(verb);
 }

@@ -3,8 +3,8 @@ import { formatProblem } from '../../../src/run/index.ts';
 import { simulate } from '../../../src/run/simulate.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
-import { isServerFunction } from '../../../src/sql/script/statements/server-calls.ts';
-import { hasIgnoredEffect } from '../../../src/sql/script/statements/side-effects.ts';
+import { findAdvisoryCall } from '../../../src/sql/script/statements/advisory-locks.ts';
+import { isReadWithScript } from '../../../src/sql/script/statements/calls.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
 import { load } from '../../scenario/support.ts';
 
@@ -15,25 +15,11 @@ const VOLATILE = `SELECT DISTINCT proname FROM pg_proc
     AND prorettype::regtype::text !~ 'handler$|trigger$|^internal$'
     AND proname !~ '^binary_upgrade'`;
 
-/** Simulated by the script's reader, or (nextval) warned of depending on the statement. */
-const HANDLED = /advisory|^(pg_sleep.*|pg_notify|set_config|nextval)$/;
-
-const ONLY_READ = new RegExp(
-  '^(amvalidate|array_s.*|clock_timestamp|curr.*|lastval|(cursor|query)_to_xml.*|random.*|' +
-    '.*uuid.*|timeofday|ts_.*|txid_status|plpgsql_validator|' +
-    'loread|lo_(close|get|lseek|open|tell).*|' +
-    'pg_(get|ls|is|last|read|show|control|current|partition|xact|stat_get|available)_.*|' +
-    'pg_.*(_size|_pids|_version|_progress|_is_setup|_is_blocked|_available|_mappings|_rules)|' +
-    'pg_(lock_status|notification_queue_usage|prepared_xact|sequence_last_value|stat_file)|' +
-    'pg_(stat_(clear_snapshot|force_next_flush|have_stats)|wal_summary_contents))$',
-);
-
-test('every volatile function of the catalog is simulated, warned of, or only reads', async () => {
+test('every volatile function of the catalog is simulated, harmless or a gap', async () => {
   const answer = await server().query(VOLATILE);
   const names = answer.ok ? answer.rows.map((row) => String(row['proname'])) : [];
   expect(names).toContain('pg_switch_wal');
-  const isKnown = (name: string) =>
-    isServerFunction(name) || hasIgnoredEffect(name) || HANDLED.test(name) || ONLY_READ.test(name);
+  const isKnown = (name: string) => isReadWithScript(name) || findAdvisoryCall(name) !== undefined;
   expect(names.filter((name) => !isKnown(name))).toEqual([]);
 });
 
@@ -55,7 +41,7 @@ workload:
     plain: UPDATE plain SET n = 1 WHERE id = 7;
     rest: UPDATE rest SET n = 1 WHERE id = 7;
     job: SELECT pg_prewarm('plain_pkey'); SELECT pg_walfile_name(pg_switch_wal());
-    ignored: SELECT rotate(), pg_reload_conf();
+    ignored: SELECT rotate(), pg_stat_reset();
   clients:
     app: {count: 1, rate: 50/s, run: {plain: 1, rest: 1, ignored: 1}}
     cron: {at: 1s, run: job}
@@ -69,7 +55,7 @@ test('with a schema, no statement does nothing in silence', async () => {
   const texts = warnings.map(formatProblem);
   const about = (words: string) => texts.filter((text) => text.includes(words));
   expect(about('has no partition')).toEqual([expect.stringContaining('the table bare')]);
-  expect(about('pg_reload_conf')).toHaveLength(1);
+  expect(about('pg_stat_reset')).toHaveLength(1);
   expect(about('pg_switch_wal')).toEqual([expect.stringContaining('not simulated there')]);
   expect(about('pg_prewarm')).toEqual([]);
   const result = simulate(runs[0]!);

@@ -7,6 +7,7 @@ import type {
   Running,
   StatementRoutines,
 } from '../../../postgres/executor/routines.ts';
+import { isXidFunction, xidCallOf } from '../../../postgres/executor/xid-calls.ts';
 import {
   ERRORS,
   type ErrorResponse,
@@ -159,6 +160,10 @@ export class StatementExecution implements StatementRoutines {
     if (name === 'pg_sleep') {
       const seconds = typeof cells[0] === 'number' ? Math.max(0, cells[0]) : 0;
       return yield* runner.apply({ sleep: Math.round(seconds * SECOND) });
+    }
+    if (isXidFunction(name)) {
+      const sequence = typeof cells[0] === 'string' ? cells[0] : '';
+      return yield* runner.apply({ xidCalls: [xidCallOf(name, sequence)] });
     }
     const statement = this.library.advisoryCall(name, cells, this.random);
     return statement === undefined ? null : yield* runner.execute(statement);

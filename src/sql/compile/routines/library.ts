@@ -2,6 +2,7 @@
 import type { Random } from '../../../kernel/index.ts';
 import type { ColumnUse } from '../../../postgres/executor/column-checks.ts';
 import { changes } from '../../../postgres/executor/statement-rows.ts';
+import { isXidFunction } from '../../../postgres/executor/xid-calls.ts';
 import type {
   Relation,
   Statement,
@@ -90,6 +91,9 @@ export class RoutineLibrary {
     const writes = reached.some(
       ({ template: own }) => own !== null && (changes(own.verb) || own.details?.rowLock != null),
     );
+    const takesXid = this.stepsFrom(effects).some(
+      (step) => step.kind === 'builtin' && isXidFunction(step.name),
+    );
     const refusals = reached.flatMap(({ refusal, planned }) =>
       refusal === null
         ? []
@@ -110,6 +114,7 @@ export class RoutineLibrary {
       rows: template.rows.kind === 'none' ? COUNTED : template.rows,
       routines,
       ...(writes && { writes }),
+      ...(takesXid && { takesXid }),
       warnings: [...(template.warnings ?? []), ...warnings],
     };
   }
@@ -180,26 +185,30 @@ export class RoutineLibrary {
     return fillIn(template, { random, variables: [key] }, true);
   }
 
-  /** Lists the statements that can run, through any depth of calls and triggers. */
   private reachedFrom(effects: Effects): CompiledStatement[] {
+    const reached = this.stepsFrom(effects).flatMap((step) =>
+      step.kind === 'statement' ? this.statements[step.statement]! : [],
+    );
+    return [...new Set(reached)];
+  }
+
+  /** Lists the steps that can run, through any depth of calls and triggers. */
+  private stepsFrom(effects: Effects): RoutineStep[] {
     const listsOf = ({ before, after, triggers }: Effects) => [
       before,
       after,
       ...triggers.flatMap((each) => [each.before, each.after]),
     ];
     const lists = new Set<readonly RoutineStep[]>(listsOf(effects));
-    const reached = new Set<CompiledStatement>();
     for (const steps of lists) {
       for (const step of allSteps(steps)) {
         if (step.kind === 'call') lists.add(this.routines.bodies[step.body]!);
         if (step.kind !== 'statement') continue;
-        const statement = this.statements[step.statement]!;
-        reached.add(statement);
-        const { effects: own } = statement.planned;
+        const { effects: own } = this.statements[step.statement]!.planned;
         for (const each of own === undefined ? [] : listsOf(own)) lists.add(each);
       }
     }
-    return [...reached];
+    return [...lists].flatMap((steps) => allSteps(steps));
   }
 }
 

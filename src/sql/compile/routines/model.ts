@@ -32,7 +32,7 @@ export type RoutineStep =
       readonly arguments: readonly Term[];
       readonly result?: number;
     }
-  /** Calls a built-in function for advisory locks, `pg_notify` or `pg_sleep`. */
+  /** Calls a built-in function for advisory locks or transaction IDs, `pg_notify` or `pg_sleep`. */
   | { readonly kind: 'builtin'; readonly name: string; readonly arguments: readonly Term[] }
   /** `guess` replaces a condition whose value is unknown. */
   | {

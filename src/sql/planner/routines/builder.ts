@@ -1,5 +1,8 @@
 /** Builds the steps of one body: its expressions, statements, calls and branches. */
 
+import { isXidFunction } from '../../../postgres/executor/xid-calls.ts';
+import { ACCESS_EXCLUSIVE } from '../../../postgres/locking/lock-modes.ts';
+import { IGNORED_FUNCTIONS } from '../../../unmodelled/functions.ts';
 import {
   allSteps,
   NULL,
@@ -19,10 +22,8 @@ import {
   parseSql,
 } from '../../parse/parser.ts';
 import type { SqlGap } from '../../script/problem.ts';
-import { isCostly } from '../../script/statements/costly-functions.ts';
-import { isServerFunction } from '../../script/statements/server-calls.ts';
+import { findAdvisoryCall } from '../../script/statements/advisory-locks.ts';
 import { gapOfSetting } from '../../script/statements/setting-gaps.ts';
-import { gapOfIgnoredCall, hasIgnoredEffect } from '../../script/statements/side-effects.ts';
 import { ServerStopped } from '../server-stopped.ts';
 import type { DataType, Routine } from './catalog.ts';
 import { planInnerStatement } from './inner-statement.ts';
@@ -39,9 +40,6 @@ export interface Rows {
 }
 
 const PLANNED = ['SelectStmt', 'InsertStmt', 'UpdateStmt', 'DeleteStmt', 'MergeStmt'];
-const SIMULATED_BUILTINS =
-  /^pg_(notify|sleep|((try_)?advisory_(xact_)?lock|advisory_unlock)(_shared)?)$/;
-const IGNORED_BUILTINS = /^(pg_sleep_\w+|lo_\w+)$/;
 
 export const NOTIFY: RoutineStep = { kind: 'builtin', name: 'pg_notify', arguments: [] };
 
@@ -52,8 +50,8 @@ export class BodyBuilder {
   origin: Origin;
   transitions: ReadonlyMap<string, string> = new Map();
   steps: RoutineStep[] = [];
-  /** A script's own calls of built-in functions are read with the script, not here. */
-  isScriptStatement = false;
+  /** The built-in functions whose calls in this statement are accounted for elsewhere. */
+  accountedFor: ReadonlySet<string> = new Set();
   /** Warnings about control flow, which matter only if the body does any work. */
   private readonly guesses: { origin: Origin; message: string; gap: SqlGap }[] = [];
   private loops = 0;
@@ -166,6 +164,9 @@ export class BodyBuilder {
       this.steps.push(NOTIFY);
       return UNKNOWN_ROWS;
     }
+    // The lock is logged for standbys, which needs a transaction ID.
+    if (nodeAs(node, 'LockStmt')?.mode === ACCESS_EXCLUSIVE)
+      this.steps.push({ kind: 'builtin', name: 'pg_current_xact_id', arguments: [] });
     if (!PLANNED.includes(kindOf(node)))
       return this.skipped(`runs ${excerpt(sql)}`, gapOfUtility(node));
     const expressions = this.bareExpressions(node);
@@ -208,18 +209,31 @@ export class BodyBuilder {
     const routine = this.planner.resolve(call, false, this.origin);
     if (routine !== undefined) return this.invoke(routine, argumentNodes(routine, call).map(of));
     const name = namesOf(call.funcname).at(-1)!;
-    const isLeftOut = hasIgnoredEffect(name) || isServerFunction(name) || isCostly(name);
-    if (isLeftOut ? !this.isScriptStatement : IGNORED_BUILTINS.test(name)) {
-      this.warn(`calls ${name}(), which is not simulated there`, gapOfIgnoredCall(name));
+    if (!this.matters(name)) return undefined;
+    if (!isSimulated(name)) {
+      const gap = name === 'set_config' ? gapOfConfig(call) : IGNORED_FUNCTIONS.effectOf(name).gap;
+      if (gap !== 'none') this.warn(`calls ${name}(), which is not simulated there`, gap);
+      return undefined;
     }
-    if (!SIMULATED_BUILTINS.test(name)) return undefined;
-    if (this.isScriptStatement) return undefined;
     const values = name === 'pg_notify' ? [] : (call.args ?? []).map(of);
     if (name === 'pg_sleep' && !values.every((each) => this.scope.isKnown(each))) {
       this.warn('calls pg_sleep() with a duration that is unknown; it does not sleep', 'work');
     }
     this.steps.push({ kind: 'builtin', name, arguments: values });
     return UNKNOWN;
+  }
+
+  /** Whether an expression's text may call a function that matters: a quick test. */
+  mayCall(text: string): boolean {
+    const names = text.match(/\w+(?=\()/g) ?? [];
+    return names.some((name) => this.matters(name)) || this.planner.mayCall(text);
+  }
+
+  /** Whether a call of a function that the user has not defined needs a step or a warning. */
+  private matters(name: string): boolean {
+    if (this.accountedFor.has(name)) return false;
+    if (IGNORED_FUNCTIONS.has(name)) return IGNORED_FUNCTIONS.effectOf(name).gap !== 'none';
+    return isSimulated(name) || this.planner.volatileFunctions.has(name);
   }
 
   /**
@@ -312,6 +326,12 @@ export function excerpt(text: string): string {
   return `"${line.length > 60 ? `${line.slice(0, 57)}...` : line}"`;
 }
 
+/** Whether the interpreter executes the built-in function. */
+function isSimulated(name: string): boolean {
+  const isAdvisory = findAdvisoryCall(name) !== undefined;
+  return isAdvisory || isXidFunction(name) || name === 'pg_notify' || name === 'pg_sleep';
+}
+
 function raises(steps: readonly RoutineStep[]): boolean {
   return steps.some(({ kind }) => kind === 'raise');
 }
@@ -332,10 +352,15 @@ function argumentNodes(routine: Routine, call: FuncCall): (Node | undefined)[] {
   });
 }
 
+/** Returns the gap that is left by skipping a call of set_config. */
+function gapOfConfig({ args = [] }: FuncCall): SqlGap {
+  return gapOfSetting(findNodes(args[0], 'A_Const')[0]?.sval?.sval ?? '');
+}
+
 /** Returns the gap that is left by skipping a statement that has no plan. */
 function gapOfUtility(node: Node): SqlGap {
   if ('VariableSetStmt' in node) return gapOfSetting(node.VariableSetStmt.name ?? '');
   if ('LockStmt' in node) return 'waits';
-  const isHarmless = /^(Grant|GrantRole|Comment|AlterOwner|ConstraintsSet|Listen|Unlisten)Stmt$/;
+  const isHarmless = /^(ConstraintsSet|Listen|Unlisten)Stmt$/;
   return isHarmless.test(kindOf(node)) ? 'none' : 'work';
 }

@@ -56,6 +56,7 @@ const routineCatalog = z.object({
   routines: z.array(routine),
   triggers: z.array(trigger),
   rules: z.array(rule),
+  volatileFunctions: z.array(z.string()),
 });
 
 export type DataType = z.output<typeof dataType>;
@@ -82,6 +83,8 @@ const TABLE = `json_build_object('schema', n.nspname, 'name', c.relname)`;
 
 /** Triggers and rules that are disabled, or enabled for replicas only, are left out. */
 const QUERY = `SELECT json_build_object(
+  'volatileFunctions', (SELECT json_agg(p.proname) FROM pg_proc p
+    WHERE p.provolatile = 'v' AND NOT ${IS_USER_DEFINED}),
   'routines', (SELECT coalesce(json_agg(json_build_object('oid', p.oid::int8,
       'schema', n.nspname, 'name', p.proname, 'isProcedure', p.prokind = 'p',
       'isUserDefined', ${IS_USER_DEFINED}, 'isVisible', pg_function_is_visible(p.oid),

@@ -3,7 +3,8 @@
 import { childrenOf, nodesOf, type PlanNode } from '../../compile/plan.ts';
 import type { Effects, Origin } from '../../compile/routines/model.ts';
 import { conditionsOfNode } from '../../compile/scans/conditions.ts';
-import { type Node, namesOf } from '../../parse/parser.ts';
+import { findNodes, type Node, namesOf } from '../../parse/parser.ts';
+import { isReadWithScript } from '../../script/statements/calls.ts';
 import { BodyBuilder } from './builder.ts';
 import { EMPTY_PLAN } from './explain.ts';
 import type { RoutinePlanner } from './planner.ts';
@@ -52,7 +53,7 @@ export async function effectsOf(
   statement: ExplainedStatement,
 ): Promise<FoundEffects> {
   const builder = statementBuilder(planner, statement);
-  builder.isScriptStatement = statement.isScriptStatement === true && !statement.isRuleAction;
+  builder.accountedFor = accountedFor(statement);
   const rules = await ruleActions(planner, statement);
   const plan = rules.replacesStatement ? EMPTY_PLAN : statement.plan;
   const calls = await builder.collect(() => emitCalls(builder, plan, 1, Number.POSITIVE_INFINITY));
@@ -69,6 +70,19 @@ export async function effectsOf(
       return fired.replacesChange ? (childrenOf(each)[0] ?? EMPTY_PLAN) : each;
     },
   };
+}
+
+/**
+ * Returns the built-in functions that need no step. A script's reader has seen those in its own
+ * text, but not those of views, defaults and inlined functions. The nextval() of a row that is
+ * written is the key which the model gives to that row.
+ */
+function accountedFor(statement: ExplainedStatement): Set<string> {
+  const { node, plan, isScriptStatement, isRuleAction } = statement;
+  const written = isScriptStatement && !isRuleAction ? findNodes(node, 'FuncCall') : [];
+  const names = written.map(({ funcname }) => namesOf(funcname).at(-1)!).filter(isReadWithScript);
+  const writes = nodesOf(plan).some((each) => each['Node Type'] === 'ModifyTable');
+  return new Set(writes ? [...names, 'nextval'] : names);
 }
 
 /** The expressions of a node that are evaluated once per scan, and those evaluated per row. */
@@ -102,7 +116,7 @@ async function emitCalls(
   const own: string[] = [];
   for (const key of [...PER_SCAN, ...PER_ROW]) {
     const texts = [node[key]].flat().filter((each) => typeof each === 'string');
-    for (const text of texts.filter((each) => builder.planner.mayCall(each))) {
+    for (const text of texts.filter((each) => builder.mayCall(each))) {
       // An upper node prints a value that it only passes on as the expression that computed it.
       const passedOn = below.reduce((rest, each) => rest.replaceAll(`(${each})`, '(a.b)'), text);
       if (below.includes(text)) continue;
@@ -156,7 +170,7 @@ async function emitRepeated(
   }
   if (builder.work(steps) === 0) return;
   const names = callsIn(node).map(({ funcname }) => `${namesOf(funcname).at(-1)}(`);
-  const called = [...new Set(names)].filter((each) => builder.planner.mayCall(each));
+  const called = [...new Set(names)].filter((each) => builder.mayCall(each));
   builder.warn(
     `calls ${called.map((each) => `${each})`).join(', ')} for each row; the number of calls is ` +
       `the planner's estimate (${times}), and arguments that are columns are drawn`,

@@ -54,6 +54,8 @@ export class RoutinePlanner {
   /** By the number of a statement. The actions of rules have no entry. */
   readonly replans = new Map<number, Replan>();
   readonly request: PlanRequest;
+  /** The names of the volatile functions of Postgres and its extensions. */
+  readonly volatileFunctions: ReadonlySet<string>;
   private readonly routines: readonly Routine[];
   private readonly bodies: {
     steps: readonly RoutineStep[];
@@ -70,12 +72,13 @@ export class RoutinePlanner {
     session: PlanningSession,
     request: PlanRequest,
     contents: Contents,
-    { routines, triggers, rules }: RoutineCatalog,
+    { routines, triggers, rules, volatileFunctions }: RoutineCatalog,
   ) {
     this.session = session;
     this.request = request;
     this.contents = contents;
     this.routines = routines;
+    this.volatileFunctions = new Set(volatileFunctions);
     this.triggers = withTrees(triggers, 'CreateTrigStmt');
     this.rules = withTrees(rules, 'RuleStmt');
   }
@@ -129,9 +132,8 @@ export class RoutinePlanner {
     return { ok: false, message, position: position - head.length };
   }
 
-  /** Whether an expression's text may call a function that matters: a quick test. */
+  /** Whether an expression's text may call a routine: a quick test. */
   mayCall(text: string): boolean {
-    if (/\b(pg_\w+|dblink\w*|lo_\w+)\(/.test(text)) return true;
     return this.routines.some(
       ({ name }) => text.includes(`${name}(`) || text.includes(`${name}"(`),
     );

@@ -134,6 +134,10 @@ export function truncate(command: DdlCommand, statement: TruncateStmt): void {
       tables.add(other);
     }
   }
+  if (restartsIdentity && [...tables].some(({ name }) => !name.startsWith('pgbench_'))) {
+    const why = "does not lock the table's sequences, so no call of nextval waits for it";
+    command.tokens.warn(command.at('restart'), why, 'waits');
+  }
   for (const table of tables) command.lock(table, ACCESS_EXCLUSIVE);
   for (const leaf of [...tables].flatMap(({ leaves }) => leaves)) {
     command.steps.push({ kind: 'truncate', restartsIdentity, ...leaf });

@@ -61,18 +61,62 @@ export function otherObject(command: DdlCommand, tree: Node, type: string | unde
     if ('AlterDomainStmt' in tree) alterDomain(command, tree.AlterDomainStmt);
     if (type === 'OBJECT_DOMAIN' || type === 'OBJECT_TYPE') renameDomain(command, tree);
     if ('DropStmt' in tree && type === 'OBJECT_VIEW') dropViews(command, tree.DropStmt);
-    else if ('RenameStmt' in tree && tree.RenameStmt.renameType === 'OBJECT_VIEW') {
+    if ('RenameStmt' in tree && tree.RenameStmt.renameType === 'OBJECT_VIEW')
       renameView(command, tree.RenameStmt);
+    if (kind.value === 'sequence') lockNamedAfter(command, 'owned');
+    if (ROUTINES.includes(kind.value) && hasWord(command, 'sql'))
+      lockNamedAfter(command, kind.value);
+    if (takesOtherLocks(command, kind.value, replaces)) {
+      tokens.warn(kind, 'takes locks that are not simulated, so no query waits for it', 'waits');
     } else if (command.start.value !== 'create' || replaces) {
       tokens.warn(
         kind,
         'only writes catalog rows; queries that use it neither wait nor change',
-        gapOfOtherObject(tree, kind.value),
+        gapOfOtherObject(tree, command.start.value, kind.value),
       );
     }
   } else throw new Refusal(kind, `is not supported; supported: ${OBJECTS.join(', ')}`, OBJECTS);
   if (ROUTINES.includes(kind.value) && (replaces || 'DropStmt' in tree)) command.redefineRoutine();
   command.catalog('default');
+}
+
+function hasWord({ tokens }: DdlCommand, word: string): boolean {
+  return tokens.all.slice(1).some(({ kind, value }) => kind === 'name' && value === word);
+}
+
+/** Whether a change of one of the `OTHERS` locks a view, a sequence or tables that it implies. */
+function takesOtherLocks(command: DdlCommand, kind: string, replaces: boolean): boolean {
+  const verb = command.start.value;
+  if (kind === 'view' || kind === 'sequence') return verb !== 'create' || replaces;
+  if (verb === 'drop') return hasWord(command, 'cascade');
+  return kind === 'schema' && hasWord(command, 'create');
+}
+
+/**
+ * Takes ACCESS SHARE on the tables that the text after `word` names, also within strings and
+ * before a column's name. `since` is the first version of Postgres that does so.
+ */
+function lockNamedAfter(command: DdlCommand, word: string, since = 0): void {
+  const { tokens, schema, steps } = command;
+  if (!hasWord(command, word)) return;
+  const from = tokens.all.indexOf(command.at(word)) + 1;
+  const isComment = command.start.value === 'comment';
+  const rest = tokens.all.slice(from).filter(({ kind }) => kind !== 'text' || !isComment);
+  const text = rest
+    .map(({ kind, value }) => (kind === 'text' ? value.toLowerCase() : value))
+    .join(' ')
+    .replaceAll(' . ', '.');
+  const paths = (text.match(/[\w.]+/g) ?? []).map((path) => path.replace(/^public\./, ''));
+  for (const name of new Set(paths.flatMap((path) => [path, path.replace(/\.\w+$/, '')]))) {
+    const target = schema.table(name)?.locks[0];
+    if (target !== undefined) steps.push({ kind: 'lock', mode: ACCESS_SHARE, since, ...target });
+  }
+}
+
+/** GRANT and REVOKE. */
+export function grant(command: DdlCommand): void {
+  lockNamedAfter(command, 'on', 18);
+  command.catalog('attribute');
 }
 
 /** Returns the gap that is left by ignoring a change of a trigger, policy or rule. */
@@ -83,12 +127,12 @@ function gapOfTableObject(tree: Node, kind: string, replaces: boolean): SqlGap {
 }
 
 /** Returns the gap that is left by ignoring a change of one of the `OTHERS`. */
-function gapOfOtherObject(tree: Node, kind: string): SqlGap {
+function gapOfOtherObject(tree: Node, verb: string, kind: string): SqlGap {
+  if (kind === 'statistics' && verb === 'drop') return 'plan';
   if (['role', 'user', 'statistics'].includes(kind)) return 'none';
   if ('DropStmt' in tree || 'RenameStmt' in tree || 'AlterObjectSchemaStmt' in tree)
     return 'errors';
   if ('CreateFunctionStmt' in tree) return 'plan';
-  if ('ViewStmt' in tree) return 'waits';
   // parsenodes.h: SET NOT NULL, ADD CONSTRAINT and VALIDATE scan the tables that use the domain.
   const scans = 'AlterDomainStmt' in tree && /^[OCV]$/.test(tree.AlterDomainStmt.subtype ?? '');
   return scans ? 'work' : 'none';
@@ -239,13 +283,15 @@ export function dropTables(command: DdlCommand, statement: DropStmt): void {
   }
 }
 
-/** A comment on a table or a column locks the table. */
+/** A comment on a table, or on something that belongs to one, locks the table. */
 export function comment(command: DdlCommand, { objtype, object }: CommentStmt): void {
   const isOfColumn = objtype === 'OBJECT_COLUMN';
   if (isOfColumn || objtype === 'OBJECT_TABLE' || objtype === 'OBJECT_MATVIEW') {
     const path = pathIn(object);
     const name = command.name(isOfColumn && path.length > 1 ? path.slice(0, -1) : path);
     command.lockOnly(command.tableNamed(name), SHARE_UPDATE_EXCLUSIVE);
+  } else if ([...OF_TABLES, 'constraint'].includes(command.tokens.all[2]!.value)) {
+    lockNamedAfter(command, 'on');
   }
   command.catalog('attribute');
 }

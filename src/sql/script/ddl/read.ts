@@ -11,7 +11,7 @@ import { alterTable, moveToSchema, rename } from './alter-table.ts';
 import { DdlCommand } from './command.ts';
 import { alterIndex, createIndex, dropIndexes, reindex } from './indexes.ts';
 import { analyze, checkVacuumOptions, cluster, truncate, vacuumFull } from './maintenance.ts';
-import { comment, createTable, createTableAs, dropTables, otherObject } from './objects.ts';
+import { comment, createTable, createTableAs, dropTables, grant, otherObject } from './objects.ts';
 import type { ScriptSchema } from './schema.ts';
 import { type SimpleTree, simpleTree } from './simple/statements.ts';
 import { ddlText, isOn, type TreeSource } from './trees.ts';
@@ -77,7 +77,7 @@ export function compileDdl(command: DdlCommand, tree: Node): void {
   else if ('CommentStmt' in tree) comment(command, tree.CommentStmt);
   else if ('CreateStmt' in tree) createTable(command, tree.CreateStmt);
   else if ('CreateTableAsStmt' in tree) createTableAs(command, tree.CreateTableAsStmt);
-  else if ('GrantStmt' in tree || 'GrantRoleStmt' in tree) command.catalog('attribute');
+  else if ('GrantStmt' in tree || 'GrantRoleStmt' in tree) grant(command);
   else changeObject(command, tree);
 }
 

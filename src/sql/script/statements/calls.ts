@@ -1,6 +1,8 @@
 /** Finds the calls of built-in functions with side effects anywhere in a query. */
 import { MICROSECOND, MILLISECOND, MINUTE, NEVER, SECOND } from '../../../kernel/index.ts';
 import type { SessionEffects } from '../../../postgres/executor/session-effects.ts';
+import { isXidFunction, type XidCall, xidCallOf } from '../../../postgres/executor/xid-calls.ts';
+import { IGNORED_FUNCTIONS } from '../../../unmodelled/functions.ts';
 import type { Token, Tokens } from '../lexer.ts';
 import { constantOf, type Expression, type Names } from '../pgbench/expression.ts';
 import type { Environment } from '../pgbench/functions.ts';
@@ -8,11 +10,9 @@ import { toDouble } from '../pgbench/values.ts';
 import { Refusal } from '../problem.ts';
 import type { Template } from '../template.ts';
 import { closingBracket, splitList, sqlValue } from './computed-values.ts';
-import { isCostly } from './costly-functions.ts';
 import { isServerFunction, readServerCall } from './server-calls.ts';
 import { gapOfSetting } from './setting-gaps.ts';
 import { settingChange } from './settings.ts';
-import { gapOfIgnoredCall, hasIgnoredEffect } from './side-effects.ts';
 
 /** The effects of one execution; undefined if an argument has no value. */
 export type EffectsFor = (environment: Environment) => SessionEffects | undefined;
@@ -51,21 +51,38 @@ export interface Calls {
   readonly template: Template | null;
 }
 
+/** Whether a script's reader simulates or reports the calls of this function in a statement. */
+export function isReadWithScript(name: string): boolean {
+  return isSimulated(name) || IGNORED_FUNCTIONS.has(name);
+}
+
+function isSimulated(name: string): boolean {
+  return ARGUMENTS.has(name) || isServerFunction(name) || isXidFunction(name);
+}
+
 /** Finds the calls without taking a token; null if there is none. */
 export function readCalls(tokens: Tokens, names: Names): Calls | null {
   const { all } = tokens;
   if (!tokens.isWord(...QUERIES)) return null;
   warnOfIgnoredCalls(tokens);
-  const calls = callsIn(all);
+  // The nextval() of a row that is written is the key which the model gives to that row.
+  const writes = hasWord(all, WRITES);
+  const calls = callsIn(all).filter(({ name }) => !writes || name.value !== 'nextval');
   if (calls.length === 0) return null;
   if (tokens.isWord('declare')) {
     for (const { name } of calls)
       tokens.warn(name, 'is ignored in a cursor', name.value === 'set_config' ? 'plan' : 'work');
     return null;
   }
-  const isAlone = standAlone(all, calls);
-  const isPerRow = all.some(({ kind, value }) => kind === 'name' && PER_ROW.includes(value));
+  const xidCalls = calls
+    .filter(({ name }) => isXidFunction(name.value))
+    .map((call) => readXidCall(call, tokens, writes));
+  const takesXid = xidCalls.length > 0;
+  // Postgres checks the arguments of those functions, and the script may store their results.
+  const isAlone = !takesXid && standAlone(all, calls);
+  const isPerRow = hasWord(all, PER_ROW);
   const parts = calls.flatMap((call) => {
+    if (isXidFunction(call.name.value)) return [];
     if (!isAlone && isPerRow && call.name.value.startsWith('pg_sleep')) {
       tokens.warn(
         call.name,
@@ -90,6 +107,7 @@ export function readCalls(tokens: Tokens, names: Names): Calls | null {
       sleep: each.reduce((sum, { sleep = 0 }) => sum + sleep, 0),
       settings: each.flatMap(({ settings = [] }) => settings),
       notifies: each.some(({ notifies }) => notifies),
+      ...(takesXid && { xidCalls }),
       ...(callsServer && { calls: each.flatMap((one) => one.calls ?? []) }),
     };
   };
@@ -100,33 +118,40 @@ export function readCalls(tokens: Tokens, names: Names): Calls | null {
 /** Words after which a call may be evaluated more often than once, or never. */
 const PER_ROW = ['from', 'where', 'case', 'update', 'values'];
 
+function hasWord(tokens: readonly Token[], words: readonly string[]): boolean {
+  return tokens.some(({ kind, value }) => kind === 'name' && words.includes(value));
+}
+
 function warnOfIgnoredCalls(tokens: Tokens): void {
-  // The nextval() of a row that is written is the key which the model gives to that row.
-  const writes = tokens.find(({ kind, value }) => kind === 'name' && WRITES.includes(value));
   tokens.all.forEach((token, at) => {
     if (token.kind !== 'name' || tokens.all[at + 1]?.text !== '(') return;
-    if (isCostly(token.value)) {
-      tokens.warn(
-        token,
-        'takes almost no time here, but can take milliseconds in Postgres',
-        'work',
-      );
-    }
-    if (hasIgnoredEffect(token.value) || (token.value === 'nextval' && writes === undefined)) {
-      tokens.warn(
-        token,
-        'has a side effect that is not simulated; the call does nothing',
-        gapOfIgnoredCall(token.value),
-      );
-    }
+    if (!IGNORED_FUNCTIONS.has(token.value)) return;
+    const { gap } = IGNORED_FUNCTIONS.effectOf(token.value);
+    if (gap !== 'none')
+      tokens.warn(token, 'is not simulated: the call takes no time and has no effect', gap);
   });
+}
+
+/** Reads a call that can take a transaction ID. It is made once, after the query. */
+function readXidCall({ name, given, from, to }: Call, tokens: Tokens, writes: boolean): XidCall {
+  const sequence = given[0]!.find(({ kind }) => kind === 'text')?.value ?? '';
+  const call = xidCallOf(name.value, sequence);
+  const around = tokens.all.toSpliced(from, to - from + 1);
+  if (call.does === 'nextval' && hasWord(around, ['from'])) {
+    const why = 'is simulated as one call that always writes WAL, however many rows the query has';
+    tokens.warn(name, why, 'overstated');
+    return { ...call, isRepeated: true };
+  }
+  if (!writes && hasWord(around, ['case', 'where']))
+    tokens.warn(name, 'is always called, whatever the conditions of the query', 'overstated');
+  return call;
 }
 
 function callsIn(all: readonly Token[]): Call[] {
   return all.flatMap((name, at) => {
     if (name.kind !== 'name' || all[at + 1]?.text !== '(') return [];
+    if (!isSimulated(name.value)) return [];
     const wanted = ARGUMENTS.get(name.value);
-    if (wanted === undefined && !isServerFunction(name.value)) return [];
     const to = closingBracket(all, at + 1);
     if (to < 0) throw new Refusal(all[at + 1]!, 'has no closing bracket');
     const given = splitList(all.slice(at + 2, to));
