@@ -1,7 +1,7 @@
 import { mapAt, type Values } from '../../src/components/wiring/values.ts';
-import { PATRONI_POSTGRESQL_UNUSED, PATRONI_UNUSED } from '../../src/ha/patroni-settings.ts';
-import { AUTO_FAILOVER_UNUSED } from '../../src/ha/pg-auto-failover/settings.ts';
-import { REPMGR_UNUSED } from '../../src/ha/repmgr/settings.ts';
+import { PATRONI_KEYS, PATRONI_POSTGRESQL_KEYS } from '../../src/unmodelled/patroni.ts';
+import { AUTO_FAILOVER_KEYS } from '../../src/unmodelled/pg-auto-failover.ts';
+import { REPMGR_KEYS } from '../../src/unmodelled/repmgr.ts';
 import { CHOSEN_BY_AUTOCTL } from './plan/auto-failover.ts';
 import { REHEARSED_SETTINGS } from './plan/postgres.ts';
 
@@ -21,10 +21,10 @@ export function ignoredKeys(values: Readonly<Values>): string[][] {
     ...keysAt(['servers'], () => true).flatMap((path) =>
       keysAt([...path, 'postgresql'], isLeftOut),
     ),
-    ...keysAt(['patroni'], among(PATRONI_UNUSED)),
-    ...keysAt(['patroni', 'postgresql'], among(PATRONI_POSTGRESQL_UNUSED)),
-    ...keysAt(['repmgr'], among(REPMGR_UNUSED)),
-    ...keysAt(['pg_auto_failover'], among(AUTO_FAILOVER_UNUSED)),
+    ...keysAt(['patroni'], among(PATRONI_KEYS.names)),
+    ...keysAt(['patroni', 'postgresql'], among(PATRONI_POSTGRESQL_KEYS.names)),
+    ...keysAt(['repmgr'], among(REPMGR_KEYS.names)),
+    ...keysAt(['pg_auto_failover'], among(AUTO_FAILOVER_KEYS.names)),
     ...keysAt(['haproxy'], among(['global', 'httpchk'])),
   ];
 }

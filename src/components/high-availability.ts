@@ -74,7 +74,7 @@ export const highAvailability: Component<Sections, HaFields> = {
     const { manager, spec } = managerOf(scenario);
     const usesStore = manager?.leaderKey !== undefined || manager?.acceptsStore === true;
     return [
-      ...(scenario.store ? lintStore(scenario.store, usesStore, file) : []),
+      ...(scenario.store ? lintStore(scenario.store, usesStore) : []),
       ...(manager?.lint?.(spec, file) ?? []),
       ...(manager?.readsTags ? [] : ignoredKeys(file, 'none', UNREAD_TAGS)),
       ...lintClusters(scenario),

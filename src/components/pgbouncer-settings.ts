@@ -1,4 +1,5 @@
 /** PgBouncer's settings: their defaults by version, and their translation to the pooler model. */
+
 import { LINUX_SOCKET } from '../hardware/tcp.ts';
 import { NEVER, SECOND } from '../kernel/time.ts';
 import { pgbouncerErrors } from '../pooling/errors.ts';
@@ -9,6 +10,9 @@ import type { PlainCode } from '../scenario/problem.ts';
 import type { Context } from '../scenario/resolve/context.ts';
 import { warnUnused, withDefaults } from '../scenario/resolve/tool-settings.ts';
 import type { Descriptions } from '../scenario/schema/values.ts';
+import { declaring, gapWhen } from '../unmodelled/effects.ts';
+import type { KeyTable } from '../unmodelled/key-table.ts';
+import { PGBOUNCER_KEYS } from '../unmodelled/pgbouncer.ts';
 import { zeroIsUnlimited } from './poolers.ts';
 
 export type PgbouncerSettings = Readonly<Record<string, SettingValue | null>>;
@@ -51,7 +55,7 @@ export const PGBOUNCER_DESCRIPTIONS: Descriptions = {
   tcp_keepintvl: 'the time between unanswered keepalives',
   tcp_keepcnt: 'the unanswered keepalives after which a connection is closed',
   peer_id: 'the ID of this process among peers that forward cancel requests',
-  auth_type: 'how clients authenticate',
+  auth_type: 'how clients authenticate; `hba` is simulated as scram-sha-256',
   client_tls_sslmode: 'unless `disable`, clients with sslmode=prefer use TLS',
   server_tls_sslmode: 'whether server connections use TLS; `disable` before 1.20',
 };
@@ -98,7 +102,7 @@ tcp_keepidle|integer|0|s|0|
 tcp_keepintvl|integer|0|s|0|
 tcp_keepcnt|integer|0||0|
 peer_id|integer|0||0|
-auth_type|enum|md5|trust,any,plain,md5,scram-sha-256
+auth_type|enum|md5|trust,any,plain,md5,scram-sha-256,cert,hba,pam,ldap
 client_tls_sslmode|enum|disable|disable,allow,prefer,require,verify-ca,verify-full
 server_tls_sslmode|enum|prefer|disable,allow,prefer,require,verify-ca,verify-full
 `);
@@ -108,13 +112,21 @@ export const ACCEPTED_FACTS: readonly SettingFact[] = PGBOUNCER_FACTS.map((fact)
   fact.name === 'query_wait_notify' ? { ...fact, type: 'real' } : fact,
 );
 
-const UNUSED = [
-  'query_wait_notify',
-  'cancel_wait_timeout',
-  'dns_nxdomain_ttl',
-  'listen_backlog',
-  'pkt_buf',
-];
+/** The values of auth_type that are simulated as another. */
+const OTHER_METHODS = ['cert', 'hba', 'pam', 'ldap'];
+
+/** The settings with only the values that the model has. */
+export const SIMULATED_FACTS: readonly SettingFact[] = PGBOUNCER_FACTS.map((fact) =>
+  fact.name === 'auth_type'
+    ? { ...fact, values: fact.values.filter((method) => !OTHER_METHODS.includes(method)) }
+    : fact,
+);
+
+/** The settings that a pooler accepts and the model does not read. */
+const UNREAD: Pick<KeyTable, 'names' | 'effectOf'> = {
+  names: PGBOUNCER_KEYS.names.filter((name) => PGBOUNCER_FACTS.some((fact) => fact.name === name)),
+  effectOf: (name, value) => PGBOUNCER_KEYS.effectOf(name, value),
+};
 
 /** The release 1.N that introduced each of the newer settings (NEWS.md). */
 export const INTRODUCED: Readonly<Record<string, number>> = {
@@ -141,7 +153,8 @@ export function resolveSettings(
 ): PgbouncerSettings {
   const warn = (key: string, why: string, code: PlainCode = 'adjusted-value') =>
     context.findings.warning(code, [...path, key], why, { atKey: true });
-  warnUnused(context, path, given, UNUSED, 'none');
+  warnUnused(context, path, given, UNREAD);
+  warnOfMethod(context, [...path, 'auth_type'], given['auth_type']);
   const known = { ...given };
   for (const [key, since] of Object.entries(INTRODUCED)) {
     if (release >= since || given[key] === undefined) continue;
@@ -182,6 +195,18 @@ export function resolveSettings(
   });
 }
 
+/** Says how a method that the model lacks is simulated. */
+function warnOfMethod({ findings }: Context, path: readonly string[], method: unknown): void {
+  if (method === 'hba') {
+    const why = 'is simulated as scram-sha-256 for all clients, because auth_hba_file is not read';
+    findings.omission('model-limit', 'none', path, why);
+  } else if (method === 'pam' || method === 'ldap') {
+    const { gap, ...more } = declaring(gapWhen('waits', 'connectionRate'));
+    const why = `is simulated as a password, without the time that ${method} takes to check it`;
+    findings.omission('model-limit', gap, path, why, more);
+  }
+}
+
 export function modelOf(
   given: PgbouncerSettings,
   release: number,
@@ -193,7 +218,7 @@ export function modelOf(
   const hasResetQuery = String(given['server_reset_query']).trim() !== '';
   const resets = hasResetQuery && (mode === 'session' || given['server_reset_query_always']);
   const method = given['auth_type'];
-  const withPassword = method === 'scram-sha-256' ? 'scram' : 'password';
+  const withPassword = method === 'scram-sha-256' || method === 'hba' ? 'scram' : 'password';
   const keepaliveIdle = number('tcp_keepidle') || LINUX_SOCKET.keepaliveIdle;
   return {
     mode,

@@ -4,6 +4,7 @@ import { SECOND } from '../kernel/time.ts';
 import { pgbouncerFamily } from '../measure/metrics/routing/poolers.ts';
 import type { Resolving } from '../scenario/catalog.ts';
 import type { Scenario } from '../scenario/model.ts';
+import { warnIfNewer } from '../scenario/resolve/tool-settings.ts';
 import {
   count,
   named,
@@ -29,6 +30,7 @@ import {
   PGBOUNCER_FACTS,
   type PgbouncerSettings,
   resolveSettings,
+  SIMULATED_FACTS,
 } from './pgbouncer-settings.ts';
 import {
   connectionViews,
@@ -136,7 +138,7 @@ export const pgbouncer: Component<
         ...draw.oneOf([{}, { sidecar: true }, { processes: 2 }]),
         ...draw.oneOf([{}, { version: `1.${draw.integer(18, DEFAULT_RELEASE)}` }]),
         default_pool_size: draw.integer(1, 8),
-        ...draw.settings(PGBOUNCER_FACTS),
+        ...draw.settings(SIMULATED_FACTS),
         // Statement mode rejects the transaction blocks of the generated workloads.
         pool_mode: draw.onceIn(4) ? 'session' : 'transaction',
       };
@@ -220,7 +222,10 @@ function releaseOf({ context }: Resolving, name: string, version: string | undef
   if (version === undefined) return DEFAULT_RELEASE;
   if (version === '1.1' || version === '1.2') return Number(`${version.at(-1)}0`);
   const minor = /^v?1\.(\d+)(\.\d+)?$/.exec(version)?.[1];
-  if (minor !== undefined) return Number(minor);
+  if (minor !== undefined) {
+    warnIfNewer(context, ['pgbouncer', name, 'version'], version);
+    return Number(minor);
+  }
   const why = `is not a PgBouncer release such as 1.21, so 1.${DEFAULT_RELEASE} is simulated`;
   context.findings.warning('adjusted-value', ['pgbouncer', name, 'version'], why);
   return DEFAULT_RELEASE;

@@ -5,7 +5,7 @@ import type { Address } from '../routing/address.ts';
 import { type DcsType, VipManager } from '../routing/vip-manager.ts';
 import { VirtualAddress } from '../routing/virtual-address.ts';
 import type { Resolving } from '../scenario/catalog.ts';
-import { ignoredKeys, NO_EFFECT } from '../scenario/lint/ignored.ts';
+import { ignoredKeys } from '../scenario/lint/ignored.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { listed, type WarningFinding } from '../scenario/problem.ts';
 import { unknownName } from '../scenario/resolve/context.ts';
@@ -117,7 +117,9 @@ export const vip: Component<
       ]),
   },
   lint: (scenario, file) => [
-    ...ignoredKeys(file, 'none', { 'vip.*.zone': NO_EFFECT }),
+    ...ignoredKeys(file, 'none', {
+      'vip.*.zone': 'has no effect, because the address is on the host of the primary',
+    }),
     ...lintFailsafe(scenario),
     ...lintEndpoints(scenario),
   ],

@@ -90,27 +90,6 @@ mode|enum|automatic|off,automatic,required
 safety_margin|integer|5|s|-1|
 `);
 
-/** Sections of `patroni.yml` that are accepted but not modelled, apart from `bootstrap.dcs`. */
-export const PATRONI_UNUSED: readonly string[] = [
-  ...['scope', 'name', 'namespace', 'restapi', 'log', 'bootstrap', 'ctl', 'raft', 'kubernetes'],
-  ...['etcd', 'etcd3', 'consul', 'zookeeper', 'exhibitor', 'citus', 'tags', 'slots'],
-  ...['ignore_slots', 'standby_cluster', 'max_timelines_history'],
-  ...['thread_pool_size', 'thread_stack_size'],
-];
-
-/** Keys of the `postgresql` and `watchdog` sections that are accepted but not modelled. */
-export const PATRONI_POSTGRESQL_UNUSED: readonly string[] = [
-  ...['parameters_primary', 'parameters_replica', 'parameters_standby_leader'],
-  ...['pg_hba', 'pg_hba_primary', 'pg_hba_replica', 'pg_hba_standby_leader'],
-  ...['pg_ident', 'pg_ident_primary', 'pg_ident_replica', 'pg_ident_standby_leader'],
-  ...['custom_conf', 'recovery_conf', 'pg_ctl_timeout', 'rewind', 'basebackup', 'replica_method'],
-  ...['krbsrvname', 'database'],
-  ...['listen', 'connect_address', 'proxy_address', 'use_unix_socket', 'use_unix_socket_repl'],
-  ...['data_dir', 'config_dir', 'bin_dir', 'bin_name', 'pgpass', 'authentication'],
-  ...['callbacks', 'create_replica_methods', 'pre_promote', 'before_stop'],
-];
-export const WATCHDOG_UNUSED: readonly string[] = ['device'];
-
 /** Parameters that only the dynamic configuration can set (CMDLINE_OPTIONS in config.py). */
 export const PATRONI_CLUSTER_WIDE: readonly string[] = [
   ...['max_connections', 'max_locks_per_transaction', 'max_worker_processes', 'wal_level'],

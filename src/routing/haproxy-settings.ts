@@ -99,23 +99,3 @@ export const HAPROXY_OF_SERVERS: readonly string[] = [
   ...['maxconn', 'observe', 'error-limit', 'on-error', 'slowstart', 'agent-inter'],
 ];
 export const HAPROXY_FLAGS: readonly string[] = ['check', 'no-check', 'check-ssl', 'ssl'];
-
-/** Settings that are accepted but not modelled. */
-export const HAPROXY_UNUSED: readonly string[] = [
-  ...['mode', 'log', 'option', 'bind', 'check', 'port', 'server', 'default_backend', 'source'],
-  ...['timeout client-fin', 'timeout server-fin', 'timeout http-keep-alive', 'timeout tarpit'],
-  ...['timeout http-request', 'http-check', 'tcp-check', 'nbthread', 'stats', 'log-format'],
-  ...['agent-port', 'agent-addr', 'agent-send', 'backlog', 'fullconn', 'hash-type', 'errorfile'],
-  ...['listen', 'backend', 'resolvers', 'userlist', 'peers', 'tcp-request', 'acl', 'description'],
-];
-
-/** Settings of the `global` section that are accepted but not modelled. */
-export const HAPROXY_GLOBAL_UNUSED: readonly string[] = [
-  ...['log', 'log-send-hostname', 'log-tag', 'chroot', 'pidfile', 'user', 'group', 'uid', 'gid'],
-  ...['daemon', 'master-worker', 'nbproc', 'nbthread', 'thread-groups', 'cpu-map', 'cpu-policy'],
-  ...['stats', 'ulimit-n', 'fd-hard-limit', 'maxconnrate', 'maxsessrate', 'maxsslconn', 'maxpipes'],
-  ...['server-state-base', 'server-state-file', 'hard-stop-after', 'ssl-default-bind-ciphers'],
-  ...['ssl-default-bind-options', 'ssl-default-bind-ciphersuites', 'ssl-server-verify'],
-  ...['ca-base', 'crt-base', 'tune.bufsize', 'tune.maxrewrite', 'tune.ssl.default-dh-param'],
-  ...['external-check', 'insecure-fork-wanted', 'node', 'description', 'quiet', 'zero-warning'],
-];

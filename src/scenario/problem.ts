@@ -111,34 +111,6 @@ export function omissions(code: OmissionCode, findings: readonly Omission[]): Wa
 
 export { declaring } from '../unmodelled/effects.ts';
 
-/** The gaps that a tool's unmodelled settings leave. A setting that is absent leaves none. */
-export type SettingGaps = Readonly<Record<string, GapKind | ((value: unknown) => Declared)>>;
-
-/** Returns the gap that a tool's setting leaves. Without a rule of its own, none if it is off. */
-export function gapIn(gaps: SettingGaps, name: string, value: unknown = true): Declared {
-  const gap = Object.hasOwn(gaps, name) ? gaps[name] : undefined;
-  if (typeof gap === 'function') return gap(value);
-  return gap !== undefined && isOn(value) ? gap : 'none';
-}
-
-function isOn(value: unknown): boolean {
-  if (typeof value === 'object' && value !== null) return Object.values(value).some(isOn);
-  return !/^(?:false|off|no|0|null|)$/i.test(String(value));
-}
-
-/** Splits ignored settings by their gap, so that each group can share one warning. */
-export function groupByGap<Each>(
-  all: readonly Each[],
-  gapOf: (each: Each) => Declared | undefined,
-): Map<Declared, [Each, ...Each[]]> {
-  const groups = new Map<Declared, [Each, ...Each[]]>();
-  for (const each of all) {
-    const gap = gapOf(each) ?? 'none';
-    groups.set(gap, [...(groups.get(gap) ?? []), each]);
-  }
-  return groups;
-}
-
 /** Maps a warning to its source location, and keeps its code and data. */
 export function locateWarning(
   locate: (finding: Finding) => Problem,

@@ -38,23 +38,29 @@ const OF_CONSUL_CLIENT: readonly KeyGroup[] = [
 
 const OF_ZOOKEEPER_CLIENT: KeyGroup = [ACCESS, 'use_ssl key_password set_acls auth_data'];
 
-/** The section of any DCS in `patroni.yml`. */
-export const DCS_CLIENT_KEYS = new KeyTable(OF_MANAGER, [
-  ...OF_ANY_CLIENT,
-  ...OF_CONSUL_CLIENT,
-  OF_ZOOKEEPER_CLIENT,
-  [
-    ADDRESS,
-    `discovery_srv srv_domain self_addr partner_addrs bind_addr pod_ip ports use_endpoints
-    bypass_api_service context poll_interval`,
-  ],
-  [FILE, 'data_dir'],
+const OF_KUBERNETES_CLIENT: readonly KeyGroup[] = [
+  [ADDRESS, 'pod_ip ports use_endpoints bypass_api_service context'],
   [
     NAME,
     `namespace labels scope_label role_label leader_label_value follower_label_value
     standby_leader_label_value tmp_role_label bootstrap_labels`,
   ],
   [harmless('it only retries more requests'), 'retriable_http_codes'],
+];
+
+export const KUBERNETES_KEYS = new KeyTable(OF_MANAGER, [
+  ...OF_KUBERNETES_CLIENT,
+  [ACCESS, 'cacert'],
+]);
+
+/** The section of any DCS in `patroni.yml`. */
+export const DCS_CLIENT_KEYS = new KeyTable(OF_MANAGER, [
+  ...OF_ANY_CLIENT,
+  ...OF_CONSUL_CLIENT,
+  OF_ZOOKEEPER_CLIENT,
+  ...OF_KUBERNETES_CLIENT,
+  [ADDRESS, 'discovery_srv srv_domain self_addr partner_addrs bind_addr poll_interval'],
+  [FILE, 'data_dir'],
   // The timers of Patroni's own Raft.
   [
     FAILOVER,

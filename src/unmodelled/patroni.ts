@@ -47,9 +47,9 @@ export const PATRONI_KEYS = new KeyTable(OF_MANAGER, [
   [harmless('it only spares slots that another program creates'), 'ignore_slots'],
   [ofParts(PATRONI_BOOTSTRAP_KEYS), 'bootstrap'],
   [ofParts(TAGS), 'tags'],
-  [ofParts(DCS_CLIENT_KEYS), 'etcd etcd3 consul zookeeper'],
+  [ofParts(DCS_CLIENT_KEYS), 'etcd etcd3 consul zookeeper kubernetes'],
   // No section simulates these as the DCS.
-  [FAILOVER, 'raft kubernetes exhibitor'],
+  [FAILOVER, 'raft exhibitor'],
   [whenOn(gapWhen('space', 'walBytes')), 'slots permanent_slots permanent_replication_slots'],
   [whenOn({ gap: 'wiring' }), 'standby_cluster'],
   // Patroni then also turns on synchronous replication.

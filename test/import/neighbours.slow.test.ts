@@ -1,11 +1,14 @@
 /** The files of HAProxy, keepalived, vip-manager, repmgr and pg_auto_failover. */
+
 import { mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readAllSources } from '../../src/cli/import/folder.ts';
 import { AUTO_FAILOVER_FACTS } from '../../src/ha/pg-auto-failover/settings.ts';
-import { REPMGR_FACTS, REPMGR_UNUSED } from '../../src/ha/repmgr/settings.ts';
+import { REPMGR_FACTS } from '../../src/ha/repmgr/settings.ts';
 import { simulate } from '../../src/run/simulate.ts';
+import { REPMGR_KEYS } from '../../src/unmodelled/repmgr.ts';
+import { plainNames } from '../../src/unmodelled/tool-rules.ts';
 import { load } from '../scenario/support.ts';
 import { importTexts, Workspace } from './harness.ts';
 
@@ -362,7 +365,7 @@ describe('a key that is not read', () => {
 
   test("is none that a manager's model has, and none of repmgr's is lost", async () => {
     const read = /^(?:node_|conninfo|data_dir|pg_bindir|use_repl|priority|location|\w+_command)/;
-    for (const key of REPMGR_UNUSED.filter((each) => !read.test(each))) {
+    for (const key of plainNames(REPMGR_KEYS).filter((each) => !read.test(each))) {
       const { notes } = await importTexts({ a: node(1, `${key}=1`) });
       expect(notes.map(({ text }) => text).join()).toContain(key);
     }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { PATRONI_POSTGRESQL_UNUSED, PATRONI_UNUSED } from '../../src/ha/patroni-settings.ts';
 import { PLACES } from '../../src/import/topology/patroni/keys.ts';
+import { PATRONI_KEYS, PATRONI_POSTGRESQL_KEYS } from '../../src/unmodelled/patroni.ts';
 import { load } from '../scenario/support.ts';
 import { importTexts } from './harness.ts';
 
@@ -212,8 +212,8 @@ describe('the keys of Patroni', () => {
     });
 
   test('are each read, harmless or warned of, and only one of these', () => {
-    expect(keysOf('member', 'dynamic')).toEqual(expect.arrayContaining([...PATRONI_UNUSED]));
-    expect(keysOf('postgresql')).toEqual(expect.arrayContaining([...PATRONI_POSTGRESQL_UNUSED]));
+    expect(keysOf('member', 'dynamic')).toEqual(expect.arrayContaining(PATRONI_KEYS.names));
+    expect(keysOf('postgresql')).toEqual(expect.arrayContaining(PATRONI_POSTGRESQL_KEYS.names));
     for (const place of Object.keys(PLACES) as (keyof typeof PLACES)[])
       expect(keysOf(place)).toEqual([...new Set(keysOf(place))]);
   });

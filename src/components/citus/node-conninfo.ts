@@ -64,7 +64,8 @@ function parametersOf({ findings }: Context, text: string): Map<string, string> 
       'ignored-key',
       'none',
       PATH,
-      `has parameters without effect: ${listed(unused)}`,
+      `has parameters without effect: ${listed(unused)}; they give credentials or an address, or ` +
+        'Citus has a setting in their place',
     );
   return parameters;
 }

@@ -9,8 +9,6 @@ import { type FrontendName, Haproxy, type HaproxyServerOptions } from '../../rou
 import { HaproxyAgent, IDLE_SHARE } from '../../routing/haproxy-agent.ts';
 import {
   HAPROXY_FACTS,
-  HAPROXY_GLOBAL_UNUSED,
-  HAPROXY_UNUSED,
   type HaproxySettings,
   type Stickiness,
 } from '../../routing/haproxy-settings.ts';
@@ -25,6 +23,7 @@ import { firstPrimary, type Servers } from '../../scenario/resolve/servers.ts';
 import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import { HAPROXY_GLOBAL_KEYS } from '../../unmodelled/haproxy.ts';
 import { checkAgentLine } from '../agent-line.ts';
 import type { Built, Component, Endpoint, Site } from '../component.ts';
 import { ofTimers } from '../failures/jitter.ts';
@@ -32,7 +31,6 @@ import { killable, targetOf } from '../helpers.ts';
 import type { PhaseText } from '../outage-causes.ts';
 import { type RoutedCluster, routedCluster } from '../routed-cluster.ts';
 import { listCauses } from './causes.ts';
-import { HAPROXY_GAPS } from './gaps.ts';
 import {
   daemonOf,
   type HaproxyProcess,
@@ -43,7 +41,7 @@ import {
   titleOf,
 } from './processes.ts';
 import { roleScripts } from './role-scripts.ts';
-import { expand, sections } from './section.ts';
+import { expand, PROXY_KEYS, sections } from './section.ts';
 import { wiring } from './wiring.ts';
 
 export interface HaproxySpec extends RoutedCluster, HaproxyProcesses {
@@ -132,8 +130,7 @@ export const haproxy: Component<
 
 /** Hints for haproxy.cfg keywords that are written differently in a scenario. */
 const HAPROXY_ELSEWHERE: Readonly<Record<string, string>> = {
-  option:
-    'has no effect here; put httpchk, redispatch, persist and allbackups directly under `haproxy`',
+  option: 'put httpchk, redispatch, persist and allbackups directly under `haproxy`',
 };
 
 /** Resolves HAProxy. If it is placed in a zone rather than on a host, it is cost-free. */
@@ -142,24 +139,10 @@ function resolve(resolving: Resolving): HaproxySpec | null {
   const given = context.file.haproxy;
   if (given === undefined) return null;
   const { global = {}, frontend = {}, defaults = {} } = given;
-  warnUnused(context, ['haproxy'], given, HAPROXY_UNUSED, HAPROXY_GAPS, HAPROXY_ELSEWHERE);
-  warnUnused(
-    context,
-    ['haproxy', 'defaults'],
-    defaults,
-    HAPROXY_UNUSED,
-    HAPROXY_GAPS,
-    HAPROXY_ELSEWHERE,
-  );
-  warnUnused(
-    context,
-    ['haproxy', 'frontend'],
-    frontend,
-    HAPROXY_UNUSED,
-    HAPROXY_GAPS,
-    HAPROXY_ELSEWHERE,
-  );
-  warnUnused(context, ['haproxy', 'global'], global, HAPROXY_GLOBAL_UNUSED, HAPROXY_GAPS);
+  warnUnused(context, ['haproxy'], given, PROXY_KEYS, HAPROXY_ELSEWHERE);
+  warnUnused(context, ['haproxy', 'defaults'], defaults, PROXY_KEYS, HAPROXY_ELSEWHERE);
+  warnUnused(context, ['haproxy', 'frontend'], frontend, PROXY_KEYS, HAPROXY_ELSEWHERE);
+  warnUnused(context, ['haproxy', 'global'], global, HAPROXY_GLOBAL_KEYS);
   const settings = withDefaults<HaproxySettings>(HAPROXY_FACTS, {
     'spread-checks': global['spread-checks'],
     ...ofSection({ ...defaults, maxconn: undefined }), // there it applies to a frontend

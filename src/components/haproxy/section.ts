@@ -3,7 +3,6 @@
 import { parseCheck } from '../../ha/patroni/rest.ts';
 import type { SettingValue } from '../../postgres/guc/settings.ts';
 import {
-  isOtherServerOption,
   isPrimaryCheck,
   readHaproxyLine,
   readServerOptions,
@@ -11,12 +10,11 @@ import {
 import {
   HAPROXY_FACTS,
   HAPROXY_FLAGS,
-  HAPROXY_GLOBAL_UNUSED,
   HAPROXY_OF_SERVERS,
-  HAPROXY_UNUSED,
 } from '../../routing/haproxy-settings.ts';
-import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
-import { gapIn, groupByGap, listed, type Path } from '../../scenario/problem.ts';
+import { type Expansion, isMap, type Locate } from '../../scenario/expand/expansion.ts';
+import type { Path } from '../../scenario/problem.ts';
+import { type Dropped, warnDropped } from '../../scenario/resolve/tool-settings.ts';
 import {
   count,
   type Descriptions,
@@ -35,8 +33,14 @@ import {
   unused,
   word,
 } from '../../scenario/schema/values.ts';
+import {
+  HAPROXY_GLOBAL_KEYS,
+  HAPROXY_PROXY_KEYS,
+  HAPROXY_SERVER_KEYS,
+} from '../../unmodelled/haproxy.ts';
+import type { KeyTable } from '../../unmodelled/key-table.ts';
+import { plainNames } from '../../unmodelled/tool-rules.ts';
 import { clusterKey } from '../routed-cluster.ts';
-import { HAPROXY_GAPS } from './gaps.ts';
 
 const DESCRIPTIONS: Descriptions = {
   inter: 'the time between health checks',
@@ -105,9 +109,20 @@ const inAllSections = {
   ),
 };
 
+/** The unread keywords that can be keys, such as `mode` and `timeout tarpit`. */
+const UNREAD = plainNames(HAPROXY_PROXY_KEYS)
+  .filter((key) => !key.startsWith('option.') && key !== 'stick')
+  .map((key) => key.replace('.', ' '));
+
+/** The unread keys of a proxy section, by their names in a scenario. */
+export const PROXY_KEYS: Pick<KeyTable, 'names' | 'effectOf'> = {
+  names: UNREAD,
+  effectOf: (key, value) => HAPROXY_PROXY_KEYS.effectOf(key.replace(' ', '.'), value),
+};
+
 /** The keywords that are not settings. `expand` turns some of their lines into settings. */
 const otherLines = {
-  ...unused(HAPROXY_UNUSED),
+  ...unused(UNREAD),
   option: pastedKey(
     'one or more `option` lines of haproxy.cfg, of which httpchk, redispatch, persist and ' +
       'allbackups take effect',
@@ -189,7 +204,7 @@ export const schema = section('HAProxy', {
     section('the section global', {
       maxconn: optional(count(1), 'the maximum number of client connections to the process'),
       'spread-checks': keywords['spread-checks']!,
-      ...unused(HAPROXY_GLOBAL_UNUSED),
+      ...unused(plainNames(HAPROXY_GLOBAL_KEYS)),
     }),
     'the `global` section of haproxy.cfg',
   ),
@@ -224,36 +239,39 @@ export const sections = {
   ),
 };
 
-/** A keyword that has no effect, and the key under which it was written. */
-type Ignored = readonly [path: Path, keyword: string];
-
 /** Keys whose values continue the line, as in `option: [redispatch, tcplog]`. */
 const LINE_STARTS = ['option', 'timeout', 'http-check'];
 
 /** Rewrites keys such as `option httpchk: GET /replica` to the settings that they stand for. */
 export function expand(expansion: Expansion): void {
-  const ignored: Ignored[] = [];
+  const ignored: Dropped[] = [];
   for (const section of [['haproxy'], ['haproxy', 'defaults'], ['haproxy', 'frontend']]) {
     for (const [key, value] of expansion.entries(section)) {
       const path = [...section, key];
       if (key === 'default-server') ignored.push(...trimServerOptions(expansion, path));
-      else if (LINE_STARTS.includes(key) || !HAPROXY_UNUSED.includes(key))
+      else if (LINE_STARTS.includes(key) || !UNREAD.includes(key))
         ignored.push(...rewrite(expansion, path, linesOf(key, value)));
     }
   }
-  for (const [key] of expansion.entries(['haproxy', 'global'])) {
-    const first = key.split(' ')[0]!;
-    const isKnown = HAPROXY_GLOBAL_UNUSED.includes(first) || /^(?:tune\.|ssl-|lua-)/.test(key);
-    if (!isKnown || HAPROXY_GLOBAL_UNUSED.includes(key)) continue;
-    ignored.push([['haproxy', 'global', key], key]);
-    expansion.set(['haproxy', 'global', key], undefined);
-  }
-  const groups = groupByGap(ignored, ([, keyword]) => gapIn(HAPROXY_GAPS, keyword.split(' ')[0]!));
-  for (const [gap, own] of groups) {
-    const keywords = [...new Set(own.map(([, keyword]) => keyword))];
-    const why = `recognized but not modelled: ${listed(keywords)}`;
-    expansion.omission('ignored-key', gap, own[0][0], why, { what: 'haproxy', atKey: true });
-  }
+  warnDropped(expansion, ['haproxy'], ignored);
+  warnDropped(expansion, ['haproxy', 'global'], trimGlobal(expansion));
+}
+
+/** Removes the keys of `global` that are whole lines, or that the schema does not list. */
+function trimGlobal(expansion: Expansion): Dropped[] {
+  return expansion.entries(['haproxy', 'global']).flatMap(([key, value]): Dropped | [] => {
+    const [first = '', ...rest] = wordsOf(key);
+    if (!HAPROXY_GLOBAL_KEYS.has(first) || HAPROXY_GLOBAL_KEYS.names.includes(key)) return [];
+    const path = ['haproxy', 'global', key];
+    const effect = HAPROXY_GLOBAL_KEYS.effectOf(first, value ?? rest.join(' '));
+    const dropped = { name: key, effect, locate: keyAt(expansion, path) };
+    expansion.set(path, undefined);
+    return dropped;
+  });
+}
+
+function keyAt(expansion: Expansion, path: Path): Locate {
+  return (finding) => expansion.locate({ ...finding, path });
 }
 
 function wordsOf(text: string): string[] {
@@ -270,7 +288,7 @@ function linesOf(start: string, value: unknown): string[][] {
 }
 
 /** Replaces a key by the settings that its lines stand for. Unknown keys are left to the schema. */
-function rewrite(expansion: Expansion, path: Path, lines: readonly string[][]): Ignored[] {
+function rewrite(expansion: Expansion, path: Path, lines: readonly string[][]): Dropped[] {
   const key = String(path.at(-1));
   const isInFrontend = path[1] === 'frontend' && path.length === 3 && key !== 'maxconn';
   const read = lines.map(readHaproxyLine);
@@ -284,25 +302,31 @@ function rewrite(expansion: Expansion, path: Path, lines: readonly string[][]): 
     expansion.set(to, value);
     expansion.setOrigin(to, expansion.originAt(path, to));
   };
+  const locate = keyAt(expansion, path);
   expansion.set(path, undefined);
-  return read.flatMap((line): Ignored[] => {
+  return read.flatMap((line): Dropped[] => {
     if (line.kind === 'setting') add(line.name, line.value);
-    if (line.kind === 'ignored') return [[path, line.keyword]];
+    if (line.kind === 'ignored') return [{ name: line.keyword, effect: line.effect, locate }];
     // The primary's port always asks for /primary; `httpchk` is the check of the replicas' port.
     if (line.kind !== 'check' || isPrimaryCheck(line.uri)) return [];
-    if (typeof parseCheck(line.uri) === 'string') return [[path, `a check of ${line.uri}`]];
+    if (typeof parseCheck(line.uri) === 'string')
+      return [{ name: `httpchk ${line.uri}`, effect: { gap: 'wiring' }, locate }];
     add('httpchk', line.uri);
     return [];
   });
 }
 
-function trimServerOptions(expansion: Expansion, path: Path): Ignored[] {
+function trimServerOptions(expansion: Expansion, path: Path): Dropped[] {
   const line = expansion.get(path);
   if (typeof line !== 'string') return [];
   const options = readServerOptions(wordsOf(line));
-  const others = options.filter(([name]) => isOtherServerOption(name));
+  const others = options.filter(([name]) => HAPROXY_SERVER_KEYS.has(name));
   if (others.length === 0) return [];
   const kept = options.filter((option) => !others.includes(option));
   expansion.set(path, kept.flat().join(' '));
-  return others.map(([name]) => [path, `default-server ${name}`]);
+  return others.map(([name, value]) => ({
+    name: `default-server ${name}`,
+    effect: HAPROXY_SERVER_KEYS.effectOf(name, value),
+    locate: keyAt(expansion, path),
+  }));
 }

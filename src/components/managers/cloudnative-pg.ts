@@ -12,9 +12,6 @@ import { podsOf, SELECTORS, SERVICES } from '../../ha/cloudnative-pg/services.ts
 import {
   CLOUDNATIVE_PG_FACTS,
   CLOUDNATIVE_PG_PARAMETERS,
-  CLOUDNATIVE_PG_UNUSED,
-  CLUSTER_NESTED_UNUSED,
-  CLUSTER_POSTGRESQL_UNUSED,
   type CloudNativePgSettings,
   HA_SLOTS_FACTS,
   ISOLATION_CHECK_FACTS,
@@ -34,12 +31,16 @@ import { type Behaviour, behaviourOf, SINCE } from '../../ha/cloudnative-pg/vers
 import { SECOND } from '../../kernel/time.ts';
 import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
 import type { PastedSetting } from '../../scenario/expand/pasted.ts';
-import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
 import type { Overrides, SettingValues } from '../../scenario/manager-rules.ts';
-import type { SettingGaps } from '../../scenario/problem.ts';
-import { gapIn, groupByGap, listed, type Path } from '../../scenario/problem.ts';
+import type { Path } from '../../scenario/problem.ts';
 import type { Context } from '../../scenario/resolve/context.ts';
-import { versionText, warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
+import {
+  type Dropped,
+  versionText,
+  warnDropped,
+  warnUnused,
+  withDefaults,
+} from '../../scenario/resolve/tool-settings.ts';
 import {
   type Descriptions,
   name,
@@ -51,6 +52,9 @@ import {
   unused,
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import { CLOUDNATIVE_PG_KEYS } from '../../unmodelled/cloudnative-pg.ts';
+import type { KeyTable } from '../../unmodelled/key-table.ts';
+import { plainNames } from '../../unmodelled/tool-rules.ts';
 import { ofTimers } from '../failures/jitter.ts';
 import { freeHostName } from '../free-hosts.ts';
 import type { Delay, PhaseText, PhaseTexts } from '../outage-causes.ts';
@@ -110,6 +114,25 @@ const HA_SLOTS: Descriptions = {
   slotPrefix: 'the prefix of the slot names',
 };
 
+/** The parts of the spec whose unread fields are dropped, because the schema does not list them. */
+const MODELLED_PARTS =
+  /^(?:probes|primaryLease|postgresql\.synchronous|replicationSlots\.highAvailability)\./;
+
+/** Returns the unread fields directly under a part of the spec. */
+function fieldsOf(part = ''): Pick<KeyTable, 'names' | 'effectOf'> {
+  const prefix = part && `${part}.`;
+  return {
+    names: plainNames(CLOUDNATIVE_PG_KEYS)
+      .filter((field) => partOf(field) === part)
+      .map((field) => field.slice(prefix.length)),
+    effectOf: (field, value) => CLOUDNATIVE_PG_KEYS.effectOf(prefix + field, value),
+  };
+}
+
+function partOf(field: string): string {
+  return field.split('.').slice(0, -1).join('.');
+}
+
 const isolationCheck = section(
   'isolationCheck',
   settingsShape(ISOLATION_CHECK_FACTS, CLOUDNATIVE_PG),
@@ -141,7 +164,7 @@ const clusterPostgresql = section("the Cluster's postgresql", {
   parameters: pastedKey(
     'a map of PostgreSQL settings for all servers, which the top-level `postgresql` overrides',
   ),
-  ...unused(CLUSTER_POSTGRESQL_UNUSED),
+  ...unused(fieldsOf('postgresql').names),
 });
 
 const replicationSlots = section('replicationSlots', {
@@ -150,7 +173,7 @@ const replicationSlots = section('replicationSlots', {
     section('highAvailability', settingsShape(HA_SLOTS_FACTS, HA_SLOTS)),
     'the replication slots that the operator keeps for standbys',
   ),
-  ...unused(['synchronizeReplicas']),
+  ...unused(fieldsOf('replicationSlots').names),
 });
 
 const schema = section('cloudnative_pg', {
@@ -169,7 +192,7 @@ const schema = section('cloudnative_pg', {
   ),
   postgresql: optional(clusterPostgresql, 'the `postgresql` section of the Cluster `spec`'),
   replicationSlots: optional(replicationSlots, 'replication slots that survive a failover'),
-  ...unused(CLOUDNATIVE_PG_UNUSED),
+  ...unused(fieldsOf().names),
 });
 
 const sections = {
@@ -218,8 +241,6 @@ export const cloudNativePg: Manager<typeof sections, CloudNativePgSpec, Service>
   arrangeServers: (context, servers) =>
     withPrimaryLimits(context, 'CloudNativePG', withoutCascades(context, 'CloudNativePG', servers)),
   resolve: resolveCloudNativePg,
-  lint: (_, file) =>
-    ignoredKeys(file, 'none', { 'cloudnative_pg.replicationSlots.synchronizeReplicas': NO_EFFECT }),
   slots: ({ slots }) =>
     slots && {
       nameOf: (server) => slotNameOf(slots.slotPrefix, server),
@@ -277,17 +298,15 @@ function liftClusterSpec(expansion: Expansion): void {
 
 function dropUnusedFields(expansion: Expansion): void {
   if (expansion.get(['cloudnative_pg']) === undefined) return;
-  const paths = Object.entries(CLUSTER_NESTED_UNUSED)
-    .flatMap(([parent, keys]) => keys.map((key) => ['cloudnative_pg', ...parent.split('.'), key]))
-    .filter((path) => expansion.get(path) !== undefined);
-  for (const [gap, own] of groupByGap(paths, (path) =>
-    gapIn(GAPS, path.at(-1)!, expansion.get(path)),
-  )) {
-    const names = own.map((path) => path.slice(1).join('.'));
-    const why = `recognized but not modelled: ${listed(names)}`;
-    expansion.omission('ignored-key', gap, own[0], why, { what: 'cloudnative_pg', atKey: true });
-  }
-  for (const path of paths) expansion.set(path, undefined);
+  const dropped = plainNames(CLOUDNATIVE_PG_KEYS).flatMap((field): Dropped | [] => {
+    const path = ['cloudnative_pg', ...field.split('.')];
+    const value = expansion.get(path);
+    if (value === undefined || !MODELLED_PARTS.test(field)) return [];
+    const locate = expansion.originAt(path, ['cloudnative_pg', field]);
+    expansion.set(path, undefined);
+    return { name: field, effect: CLOUDNATIVE_PG_KEYS.effectOf(field, value), locate };
+  });
+  warnDropped(expansion, ['cloudnative_pg'], dropped);
 }
 
 export interface CloudNativePgSpec extends HaManagerNeeds, ManagerOptions {
@@ -304,10 +323,12 @@ function resolveCloudNativePg(
   given: Given<typeof sections>,
 ): CloudNativePgSpec {
   const path = ['cloudnative_pg'];
-  warnUnused(context, path, given, CLOUDNATIVE_PG_UNUSED, GAPS);
-  const { postgresql = {} } = given;
+  warnUnused(context, path, given, fieldsOf());
+  const { postgresql = {}, replicationSlots = {} } = given;
+  const slots = [...path, 'replicationSlots'];
+  warnUnused(context, slots, replicationSlots, fieldsOf('replicationSlots'));
   const at = [...path, 'postgresql'];
-  warnUnused(context, at, postgresql, CLUSTER_POSTGRESQL_UNUSED, GAPS, SERVERS_ELSEWHERE);
+  warnUnused(context, at, postgresql, fieldsOf('postgresql'), SERVERS_ELSEWHERE);
   const settings = withDefaults<CloudNativePgSettings>(CLOUDNATIVE_PG_FACTS, given);
   const { readiness = {}, liveness = {} } = given.probes ?? {};
   const behaviour = behaviourOf(versionText(context, [...path, 'version'], given.version, VERSION));
@@ -331,18 +352,6 @@ function resolveCloudNativePg(
     synchronous: synchronousOf(context, behaviour, path, given, fewestStandbys),
   };
 }
-
-/** The gaps that unmodelled fields leave, by the last part of their path. */
-const GAPS: SettingGaps = {
-  minSyncReplicas: 'anything',
-  maxSyncReplicas: 'anything',
-  maxStandbyNamesFromCluster: 'anything',
-  standbyNamesPre: 'anything',
-  standbyNamesPost: 'anything',
-  replica: 'wiring',
-  maximumLag: 'failover',
-  syncReplicaElectionConstraint: 'failover',
-};
 
 /** Warns that the chosen version does not have a key yet. */
 function warnTooOld(

@@ -22,7 +22,7 @@ export const place = {
 
 /** Hints for server settings that other tools keep in their own configuration files. */
 export const SERVERS_ELSEWHERE: Readonly<Record<string, string>> = {
-  pg_hba: 'has no effect here; set servers.NAME.pg_hba',
+  pg_hba: 'set servers.NAME.pg_hba',
 };
 
 /** Removes `postgresql.parameters` from a section, and returns its settings. */

@@ -2,14 +2,9 @@
 
 import { PROMOTION_RULES, type PromotionRule } from '../../ha/orchestrator/candidates.ts';
 import { Orchestrator, RECOVERY_POLL } from '../../ha/orchestrator/orchestrator.ts';
-import {
-  ORCHESTRATOR_FACTS,
-  ORCHESTRATOR_UNUSED,
-  type OrchestratorSettings,
-} from '../../ha/orchestrator/settings.ts';
+import { ORCHESTRATOR_FACTS, type OrchestratorSettings } from '../../ha/orchestrator/settings.ts';
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { SettingGaps } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import {
@@ -25,6 +20,8 @@ import {
   word,
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import { ORCHESTRATOR_KEYS } from '../../unmodelled/orchestrator.ts';
+import { plainNames } from '../../unmodelled/tool-rules.ts';
 import { ofTimers } from '../failures/jitter.ts';
 import { freeHostName } from '../free-hosts.ts';
 import type { PhaseTexts } from '../outage-causes.ts';
@@ -64,7 +61,7 @@ const schema = section('orchestrator', {
     "`'*'` or the clusters in which the replicas of a dead replica are moved; " + 'default none',
   ),
   ...settingsShape(ORCHESTRATOR_FACTS, SETTINGS),
-  ...unused(ORCHESTRATOR_UNUSED),
+  ...unused(plainNames(ORCHESTRATOR_KEYS)),
   promotion_rules: optional(
     named(word(...PROMOTION_RULES)),
     'the promotion rule of single servers, by name; a server that is not listed is neutral',
@@ -125,22 +122,13 @@ export const orchestrator: Manager<typeof sections, OrchestratorSpec> = {
   }),
 };
 
-/** The unmodelled settings that can delay or prevent a promotion. */
-const GAPS: SettingGaps = {
-  DelayMasterPromotionIfSQLThreadNotUpToDate: 'failover',
-  FailMasterPromotionIfSQLThreadNotUpToDate: 'failover',
-  FailMasterPromotionOnLagMinutes: 'failover',
-  RecoveryIgnoreHostnameFilters: 'failover',
-  PreFailoverProcesses: 'failover',
-};
-
 function resolveOrchestrator(
   { context, servers, hosts }: ManagerResolving,
   given: Given<typeof sections>,
 ): OrchestratorSpec {
   const path = ['orchestrator'];
   const { findings } = context;
-  warnUnused(context, path, given, ORCHESTRATOR_UNUSED, GAPS);
+  warnUnused(context, path, given, ORCHESTRATOR_KEYS);
   const zones = (given.nodes ?? [undefined]).map((zone) => hosts.zone([...path, 'nodes'], zone));
   if (given.nodes?.some((zone, index, all) => all.indexOf(zone) < index))
     findings.problem([...path, 'nodes'], 'lists a zone twice; give each node a zone of its own');

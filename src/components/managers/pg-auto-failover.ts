@@ -5,7 +5,6 @@ import { Monitor } from '../../ha/pg-auto-failover/monitor.ts';
 import {
   AUTO_FAILOVER_FACTS,
   AUTO_FAILOVER_PARAMETERS,
-  AUTO_FAILOVER_UNUSED,
   type AutoFailoverSettings,
 } from '../../ha/pg-auto-failover/settings.ts';
 import type { NodeRecord } from '../../ha/pg-auto-failover/states.ts';
@@ -25,6 +24,8 @@ import {
   unused,
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import { AUTO_FAILOVER_KEYS } from '../../unmodelled/pg-auto-failover.ts';
+import { plainNames } from '../../unmodelled/tool-rules.ts';
 import { ofTimers } from '../failures/jitter.ts';
 import type { Delay, PhaseTexts } from '../outage-causes.ts';
 import {
@@ -89,7 +90,7 @@ const schema = section('pg_auto_failover', {
   ),
   monitor: optional(section('the monitor', place), 'where the monitor runs'),
   ...settingsShape(ACCEPTED, AUTO_FAILOVER),
-  ...unused(AUTO_FAILOVER_UNUSED),
+  ...unused(plainNames(AUTO_FAILOVER_KEYS)),
   nodes: optional(
     named(
       section('a node', {
@@ -174,7 +175,7 @@ function resolveAutoFailover(
   given: Given<typeof sections>,
 ): AutoFailoverSpec {
   const path = ['pg_auto_failover'];
-  warnUnused(context, path, given, AUTO_FAILOVER_UNUSED, 'none');
+  warnUnused(context, path, given, AUTO_FAILOVER_KEYS);
   const monitor = hosts.placeForManager([...path, 'monitor'], given.monitor ?? {}, 'monitor').name;
   for (const name of Object.keys(given.nodes ?? {})) {
     const at = [...path, 'nodes', name];

@@ -3,11 +3,10 @@
 import { EntryPoint } from '../../ha/repmgr/entry-point.ts';
 import { Node } from '../../ha/repmgr/node.ts';
 import { Repmgrd } from '../../ha/repmgr/repmgrd.ts';
-import { REPMGR_FACTS, REPMGR_UNUSED, type RepmgrSettings } from '../../ha/repmgr/settings.ts';
+import { REPMGR_FACTS, type RepmgrSettings } from '../../ha/repmgr/settings.ts';
 import { Switchover } from '../../ha/repmgr/switchover.ts';
 import { CONNECTING_LIMIT } from '../../ha/repmgr/upstream-check.ts';
 import { SECOND } from '../../kernel/time.ts';
-import type { SettingGaps } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import {
@@ -22,6 +21,8 @@ import {
   unused,
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import { REPMGR_KEYS } from '../../unmodelled/repmgr.ts';
+import { plainNames } from '../../unmodelled/tool-rules.ts';
 import { ofTimers } from '../failures/jitter.ts';
 import type { Delay, PhaseTexts } from '../outage-causes.ts';
 import { NEW_TIMELINE, OLD_PRIMARY_STOPS, place, RESTART_DELAY } from './helpers.ts';
@@ -66,7 +67,7 @@ const schema = section('repmgr', {
       'default off',
   ),
   ...settingsShape(REPMGR_FACTS, REPMGR),
-  ...unused(REPMGR_UNUSED),
+  ...unused(plainNames(REPMGR_KEYS)),
   nodes: optional(
     named(
       section('a node', {
@@ -143,19 +144,10 @@ const WITNESS = 'witness';
 /** priority and location in repmgr.conf. */
 const DEFAULTS: RepmgrNodeSettings = { priority: 100, location: 'default' };
 
-/** The gaps that unmodelled settings leave. */
-const GAPS: SettingGaps = {
-  // The same priority for all nodes matters only if it keeps them from being promoted.
-  priority: (value) => (Number(value) === 0 ? 'failover' : 'none'),
-  always_promote: 'failover',
-  failover_validation_command: 'failover',
-  degraded_monitoring_timeout: 'failover',
-};
-
 /** Hints for per-node repmgr.conf settings, since the scenario has one section for all nodes. */
 const ELSEWHERE = {
-  priority: 'has no effect here; set repmgr.nodes.NAME.priority',
-  location: 'has no effect here; set repmgr.nodes.NAME.location',
+  priority: 'set repmgr.nodes.NAME.priority',
+  location: 'set repmgr.nodes.NAME.location',
 };
 
 /** Resolves repmgr. The optional witness gets a dedicated host unless it names one. */
@@ -164,7 +156,7 @@ function resolveRepmgr(
   given: Given<typeof sections>,
 ): RepmgrSpec {
   const path = ['repmgr'];
-  warnUnused(context, path, given, REPMGR_UNUSED, GAPS, ELSEWHERE);
+  warnUnused(context, path, given, REPMGR_KEYS, ELSEWHERE);
   const witness =
     given.witness && hosts.placeForManager([...path, WITNESS], given.witness, WITNESS).name;
   const names = witness === undefined ? [...servers.keys()] : [...servers.keys(), WITNESS];

@@ -1,6 +1,5 @@
 /** Rewrites a pasted or named `pgbouncer.ini` to the keys of a pooler. */
 
-import type { Declared } from '../../measure/uncertainty/gaps.ts';
 import {
   type Expansion,
   isMap,
@@ -8,9 +7,10 @@ import {
   type LocatedText,
   locatedText,
 } from '../../scenario/expand/expansion.ts';
-import type { SettingGaps } from '../../scenario/problem.ts';
-import { gapIn, groupByGap, listed, type Path } from '../../scenario/problem.ts';
+import { listed, type Path } from '../../scenario/problem.ts';
+import { type Dropped, warnDropped } from '../../scenario/resolve/tool-settings.ts';
 import { optional, text } from '../../scenario/schema/values.ts';
+import { PGBOUNCER_KEYS } from '../../unmodelled/pgbouncer.ts';
 import { plainValue, poolOf, usualDatabase, usualUser } from './pool.ts';
 import { type IniPosition, includeCandidates, PgbouncerIni } from './syntax.ts';
 
@@ -60,11 +60,6 @@ function nest(expansion: Expansion, path: Path, key: string): void {
   expansion.setOrigin([...path, key], origin);
 }
 
-/** A `connect_query` can change any setting of the pool's sessions. */
-const GAPS: SettingGaps = {
-  connect_query: 'anything',
-};
-
 function expandPooler(expansion: Expansion, path: Path, isModelled: IsModelled): void {
   const ini = readTexts(expansion, path);
   if (ini === null) {
@@ -77,10 +72,11 @@ function expandPooler(expansion: Expansion, path: Path, isModelled: IsModelled):
   const remark = ({ source, offset }: IniPosition<Source>, why: string) =>
     source.locate({ path, what: path.join('.'), offset, why });
   for (const each of ini.errors) expansion.problems.push(remark(each, each.why));
-  const ignore = (at: IniPosition<Source>, gap: Declared, why: string, isUnsimulated = false) =>
-    expansion.warnAt(() => remark(at, why), { code: 'ignored-key', gap, path, why, isUnsimulated });
-  // Each is about an included file that is missing, and that could limit the pool.
-  for (const each of ini.warnings) ignore(each, 'waits', each.why);
+  // Each is about an included file that is missing, and that could hold any setting.
+  for (const { why, ...at } of ini.warnings) {
+    const { gap } = PGBOUNCER_KEYS.unknown;
+    expansion.warnAt(() => remark(at, why), { code: 'ignored-key', gap, path, why });
+  }
   const databases = [...ini.databases.keys()];
   const database = chosen(expansion, [...path, 'database'], databases, usualDatabase(databases));
   const user = chosen(
@@ -101,10 +97,14 @@ function expandPooler(expansion: Expansion, path: Path, isModelled: IsModelled):
       source.locate({ ...finding, path, what: to.join('.'), atKey: false, offset });
     expansion.setOrigin(to, locate);
   }
-  for (const [gap, own] of groupByGap(unmodelled, ({ name }) => gapIn(GAPS, name))) {
-    const names = listed(own.map(({ name }) => name));
-    ignore(own[0], gap, `not modelled, and without effect: ${names}`, true);
-  }
+  const dropped = unmodelled.map(
+    ({ name, value, source, offset }): Dropped => ({
+      name,
+      effect: PGBOUNCER_KEYS.effectOf(name, value),
+      locate: (finding) => source.locate({ ...finding, path, atKey: false, offset }),
+    }),
+  );
+  warnDropped(expansion, path, dropped, { isUnsimulated: true });
   if (expansion.get([...path, 'server']) === undefined)
     chooseServer(expansion, path, ini.databases.get(database ?? '')?.get('host')?.value);
   for (const key of Object.keys(INI_KEYS)) expansion.set([...path, key], undefined);

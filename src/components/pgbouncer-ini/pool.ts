@@ -1,13 +1,6 @@
 /** Derives the settings of one pool from `pgbouncer.ini` (PgBouncer's doc/config.md). */
+import { PGBOUNCER_KEYS } from '../../unmodelled/pgbouncer.ts';
 import type { IniSetting, IniSettings, IniText, PgbouncerIni } from './syntax.ts';
-
-/** Settings for addresses, files, logging and access. They do not change a run. */
-const NO_EFFECT = new RegExp(
-  '^(?:(?:listen_(?:addr|port)|(?:admin|stats)_users|logfile|pidfile|conffile|user|verbose|' +
-    'stats_period|service_name|job_name|resolv_conf|ignore_startup_parameters|host|port|dbname|' +
-    'client_encoding|datestyle|timezone|application_name(?:_add_host)?)$|' +
-    '(?:log|unix_socket|auth)_|syslog|(?:client|server)_tls_(?!sslmode))',
-);
 
 /** The names in `[databases]` and `[users]` of settings that `[pgbouncer]` calls otherwise. */
 const GLOBAL_NAMES = new Map([
@@ -64,11 +57,11 @@ export function poolOf<Source extends IniText>(
     }
   }
   const others = [...merged.values()].filter(({ name }) => !isModelled(name));
-  const isTls = ({ name, value }: IniSetting<Source>) =>
-    !name.endsWith('sslmode') || value !== 'disable';
   return {
     settings: new Map([...merged].filter(([name]) => isModelled(name))),
-    unmodelled: others.filter((each) => !NO_EFFECT.test(each.name) && isTls(each)),
+    unmodelled: others.filter(
+      ({ name, value }) => PGBOUNCER_KEYS.effectOf(name, value).gap !== 'none',
+    ),
     others: new Map(others.map(({ name, value }) => [name, value])),
   };
 }

@@ -2,13 +2,11 @@
 
 import { z } from 'zod';
 import type { Nanoseconds } from '../../kernel/time.ts';
-import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
 import type { Network, Server } from '../../scenario/model.ts';
 import { type WarningFinding, withGap } from '../../scenario/problem.ts';
 import { type Context, namedZones, unknownName } from '../../scenario/resolve/context.ts';
 import type { Hosts } from '../../scenario/resolve/hosts.ts';
 import { versionText, warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
-import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import type { Synonyms } from '../../scenario/schema/synonyms.ts';
 import {
   flag,
@@ -19,6 +17,7 @@ import {
   text,
   unused,
 } from '../../scenario/schema/values.ts';
+import { plainNames } from '../../unmodelled/tool-rules.ts';
 import type { ManagerResolving } from '../managers/manager.ts';
 import { hasRegionalControlPlane } from '../supervisor/control-plane.ts';
 import { STORE_NAMES, type StoreName, storeKind } from './catalog.ts';
@@ -78,7 +77,7 @@ function sectionOf(kind: StoreName) {
   const own = facts.filter((fact) => nested?.facts.includes(fact.name));
   const within = section(`${title}'s ${nested?.name}`, {
     ...settingsShape(own, descriptions),
-    ...unused(nested?.unused ?? []),
+    ...unused(nested ? plainNames(nested.unused) : []),
   });
   const settings = section(title, {
     version: optional(text, `the release of ${title}; default ${version}`),
@@ -90,7 +89,7 @@ function sectionOf(kind: StoreName) {
     ...(nested && {
       [nested.name]: optional(within, `the same settings, nested as in ${title}'s own file`),
     }),
-    ...unused(others),
+    ...unused(plainNames(others).filter((key) => !facts.some((fact) => fact.name === key))),
   });
   return optional(
     settings,
@@ -109,10 +108,7 @@ export const STORE_SYNONYMS: Synonyms = Object.fromEntries(
 
 /** Hints for the `patroni.yml` keys that give the address of the DCS. */
 const CLIENT_ELSEWHERE = Object.fromEntries(
-  ['host', 'hosts', 'url'].map((each) => [
-    each,
-    'has no effect here; use `members` to place the DCS nodes',
-  ]),
+  ['host', 'hosts', 'url'].map((each) => [each, 'use `members` to place the DCS nodes']),
 );
 
 /** Resolves the DCS and places its members. `ttl` is null unless a manager keeps its key there. */
@@ -132,8 +128,9 @@ export function resolveStore(
   const kind = storeKind(name);
   const section = file[name] ?? {};
   const parts: Readonly<Record<string, unknown>> = section;
-  const nested: object = (kind.nested && parts[kind.nested.name]) ?? {};
-  warnUnused(context, [name], section, kind.unused, 'none', CLIENT_ELSEWHERE);
+  const nested = ((kind.nested && parts[kind.nested.name]) ?? {}) as typeof parts;
+  warnUnused(context, [name], section, kind.unused, CLIENT_ELSEWHERE);
+  if (kind.nested) warnUnused(context, [name, kind.nested.name], nested, kind.nested.unused);
   const version = versionText(context, [name, 'version'], section.version, kind.version);
   const settings = withDefaults<object>(kind.facts, { ...nested, ...section });
   checkSettings(context, name, settings, ttl);
@@ -227,17 +224,8 @@ function unusedName(wanted: string, names: ReadonlySet<string>): string {
   return `${wanted}-${number}`;
 }
 
-/** Warns of settings without effect, and of a DCS that no manager uses. */
-export function lintStore({ name }: Store, isUsed: boolean, file: ScenarioFile): WarningFinding[] {
-  const { ignored = [], nested } = storeKind(name);
-  const keys = [...ignored, ...(nested?.unused.map((key) => `${nested.name}.${key}`) ?? [])];
+/** Warns of a DCS that no manager uses. */
+export function lintStore({ name }: Store, isUsed: boolean): WarningFinding[] {
   const why = 'is unused without a `patroni` section';
-  return [
-    ...withGap('ignored-key', 'none', isUsed ? [] : [{ path: [name], why, atKey: true }]),
-    ...ignoredKeys(
-      file,
-      'none',
-      Object.fromEntries(keys.map((key) => [`${name}.${key}`, NO_EFFECT])),
-    ),
-  ];
+  return withGap('ignored-key', 'none', isUsed ? [] : [{ path: [name], why, atKey: true }]);
 }

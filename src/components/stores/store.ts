@@ -2,6 +2,7 @@
 
 import type { StoreKind } from '../../ha/stores/store.ts';
 import type { Descriptions } from '../../scenario/schema/values.ts';
+import type { KeyTable } from '../../unmodelled/key-table.ts';
 import type { Cause } from '../causes/cause.ts';
 import type { PhaseText } from '../outage-causes.ts';
 
@@ -12,24 +13,16 @@ export interface StoreDefinition<Settings> extends StoreKind<Settings> {
   readonly version: string;
   /** The description of each of the `facts`. */
   readonly descriptions: Descriptions;
-  /** Settings of the real tool that are accepted but not modelled. */
-  readonly unused: readonly string[];
-  /** The `facts` that have no effect on the simulation. */
-  readonly ignored?: readonly string[];
+  /** Settings of the real tool that are accepted but not modelled. Some may be `facts`. */
+  readonly unused: KeyTable;
   /** A section of the tool's configuration file, with the `facts` and unused settings inside it. */
   readonly nested?: {
     readonly name: string;
     readonly facts: readonly string[];
-    readonly unused: readonly string[];
+    readonly unused: KeyTable;
   };
   /** Explains a delay before an expired leader key can be acquired; null if there is none. */
   lockCause?(settings: Settings): PhaseText | null;
   /** Returns its entries in the catalog of causes. */
   causes?(settings: Settings): Cause[];
 }
-
-/** DCS connection settings in `patroni.yml`. They are unused, because scenarios give `members`. */
-export const CLIENT_UNUSED: readonly string[] = [
-  ...['host', 'hosts', 'port', 'url', 'protocol', 'scheme', 'proxy', 'use_proxies'],
-  ...['srv', 'srv_suffix', 'username', 'password', 'cacert', 'cert', 'key', 'verify'],
-];

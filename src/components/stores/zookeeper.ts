@@ -1,7 +1,8 @@
 /** The `zookeeper` section. */
 
 import { zookeeper as model, type ZookeeperSettings } from '../../ha/stores/zookeeper.ts';
-import { CLIENT_UNUSED, type StoreDefinition } from './store.ts';
+import { ZOOKEEPER_KEYS } from '../../unmodelled/dcs.ts';
+import type { StoreDefinition } from './store.ts';
 
 export const zookeeper: StoreDefinition<ZookeeperSettings> = {
   ...model,
@@ -15,14 +16,5 @@ export const zookeeper: StoreDefinition<ZookeeperSettings> = {
     minSessionTimeout: 'the shortest session timeout that is granted; default 2 ticks',
     maxSessionTimeout: 'the longest session timeout that is granted; default 20 ticks',
   },
-  unused: [
-    ...CLIENT_UNUSED,
-    ...['use_ssl', 'key_password', 'set_acls', 'auth_data'],
-    ...['dataDir', 'dataLogDir', 'clientPort', 'clientPortAddress', 'secureClientPort'],
-    ...['maxClientCnxns', 'snapCount', 'preAllocSize', 'standaloneEnabled', 'reconfigEnabled'],
-    ...['autopurge.snapRetainCount', 'autopurge.purgeInterval', '4lw.commands.whitelist'],
-    ...['admin.enableServer', 'admin.serverPort', 'dynamicConfigFile'],
-    ...['quorumListenOnAllIPs', 'metricsProvider.className'],
-  ],
-  ignored: ['initLimit'],
+  unused: ZOOKEEPER_KEYS,
 };

@@ -78,10 +78,6 @@ periodSeconds|integer|10|s|1|
 failureThreshold|integer|3||1|
 `);
 
-const PROBE_UNUSED: readonly string[] = [
-  ...['initialDelaySeconds', 'successThreshold', 'terminationGracePeriodSeconds', 'timeoutSeconds'],
-];
-
 export const PRIMARY_LEASE_FACTS: readonly SettingFact[] = readFacts(`
 leaseDurationSeconds|integer|15|s|1|
 renewDeadlineSeconds|integer|10|s|1|
@@ -103,39 +99,6 @@ export const HA_SLOTS_FACTS: readonly SettingFact[] = readFacts(`
 enabled|bool|on
 slotPrefix|string|_cnpg_
 `);
-
-/** Fields of the spec that are accepted but not modelled. */
-export const CLOUDNATIVE_PG_UNUSED: readonly string[] = [
-  ...['instances', 'imageName', 'bootstrap', 'storage', 'walStorage', 'resources', 'affinity'],
-  ...['backup', 'monitoring', 'managed', 'plugins', 'superuserSecret', 'enableSuperuserAccess'],
-  ...['startDelay', 'primaryUpdateStrategy', 'primaryUpdateMethod', 'enablePDB', 'tablespaces'],
-  ...['minSyncReplicas', 'maxSyncReplicas', 'replica', 'externalClusters', 'certificates'],
-  ...['description', 'inheritedMetadata', 'imageCatalogRef', 'imagePullPolicy', 'schedulerName'],
-  ...['imagePullSecrets', 'postgresUID', 'postgresGID', 'nodeMaintenanceWindow', 'logLevel'],
-  ...['topologySpreadConstraints', 'priorityClassName', 'serviceAccountTemplate', 'env', 'envFrom'],
-  ...['projectedVolumeTemplate', 'ephemeralVolumeSource', 'ephemeralVolumesSizeLimit'],
-  ...['seccompProfile', 'podSecurityContext', 'securityContext'],
-  ...['podSelectorRefs', 'serviceAccountName'],
-];
-
-/** Fields within modelled parts of the spec that the model does not use, by their parent's path. */
-export const CLUSTER_NESTED_UNUSED: Readonly<Record<string, readonly string[]>> = {
-  probes: ['startup'],
-  'probes.liveness': PROBE_UNUSED,
-  'probes.readiness': [...PROBE_UNUSED, 'type', 'maximumLag'],
-  primaryLease: ['releasedLeaseDurationSeconds'],
-  'replicationSlots.highAvailability': ['synchronizeLogicalDecoding'],
-  'postgresql.synchronous': [
-    ...['maxStandbyNamesFromCluster', 'standbyNamesPre', 'standbyNamesPost'],
-    ...['nodeFailureDomainKeys', 'podFailureDomainKeys'],
-  ],
-};
-
-/** Fields of the `postgresql` section that are accepted but not modelled. */
-export const CLUSTER_POSTGRESQL_UNUSED: readonly string[] = [
-  ...['pg_hba', 'pg_ident', 'syncReplicaElectionConstraint', 'ldap', 'extensions'],
-  ...['shared_preload_libraries', 'promotionTimeout', 'enableAlterSystem'],
-];
 
 /** Parameters that the operator sets on each server (pkg/postgres/configuration.go). */
 export const CLOUDNATIVE_PG_PARAMETERS = {

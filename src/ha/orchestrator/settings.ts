@@ -26,15 +26,3 @@ ReasonableMaintenanceReplicationLagSeconds|integer|20|s|0|
 PreventCrossDataCenterMasterFailover|bool|off
 PreventCrossRegionMasterFailover|bool|off
 `);
-
-/** Settings of detection and recovery that are accepted but not modelled. */
-export const ORCHESTRATOR_UNUSED: readonly string[] = [
-  ...['ApplyMySQLPromotionAfterMasterFailover', 'DetachLostReplicasAfterMasterFailover'],
-  ...['DelayMasterPromotionIfSQLThreadNotUpToDate', 'FailMasterPromotionIfSQLThreadNotUpToDate'],
-  ...['FailMasterPromotionOnLagMinutes', 'ReasonableReplicationLagSeconds', 'ReplicationLagQuery'],
-  ...['FailureDetectionPeriodBlockMinutes', 'RecoveryIgnoreHostnameFilters'],
-  ...['OnFailureDetectionProcesses', 'PreFailoverProcesses', 'PostFailoverProcesses'],
-  ...['PostMasterFailoverProcesses', 'PreGracefulTakeoverProcesses'],
-  ...['PostGracefulTakeoverProcesses', 'EnforceExactSemiSyncReplicas'],
-  ...['RecoverLockedSemiSyncMaster', 'MySQLConnectTimeoutSeconds'],
-];

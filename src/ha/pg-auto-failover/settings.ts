@@ -51,14 +51,6 @@ network_partition_timeout|integer|20|s|1|
 number_sync_standbys|integer|0||0|
 `);
 
-/** Monitor and keeper (`pg_autoctl.cfg`) settings that are accepted but not modelled. */
-export const AUTO_FAILOVER_UNUSED: readonly string[] = [
-  ...['enable_version_checks', 'enable_health_checks', 'formation', 'group', 'hostname', 'role'],
-  ...['maximum_backup_rate', 'backup_directory', 'slot', 'citusrole', 'ssl'],
-  ...['prepare_promotion_catchup', 'prepare_promotion_walreceiver'],
-  ...['postgresql_restart_failure_timeout', 'postgresql_restart_failure_max_retries'],
-];
-
 /** Parameters that pg_autoctl sets on each server (primary_standby.c). */
 export const AUTO_FAILOVER_PARAMETERS = {
   max_wal_senders: 12,

@@ -29,27 +29,6 @@ export interface RepmgrSettings {
   readonly child_nodes_disconnect_command: 'none' | 'stop';
 }
 
-/** Settings for repmgrd, its node or `standby switchover` that are accepted but not modelled. */
-export const REPMGR_UNUSED: readonly string[] = [
-  ...['node_id', 'node_name', 'conninfo', 'data_directory', 'config_directory', 'pg_bindir'],
-  ...['repmgr_bindir', 'replication_user', 'replication_type', 'use_replication_slots', 'passfile'],
-  ...['log_level', 'log_facility', 'log_file', 'log_status_interval', 'monitoring_history'],
-  ...['priority', 'location', 'promote_command', 'follow_command', 'always_promote'],
-  ...['failover_validation_command', 'election_rerun_interval'],
-  ...['degraded_monitoring_timeout', 'async_query_timeout', 'repmgrd_standby_startup_timeout'],
-  ...['repmgrd_exit_on_inactive_node', 'repmgrd_pid_file', 'witness_sync_interval'],
-  ...['child_nodes_disconnect_min_count', 'child_nodes_connected_include_witness'],
-  ...['promote_check_timeout', 'promote_check_interval', 'primary_follow_timeout'],
-  ...['standby_follow_timeout', 'standby_follow_restart', 'standby_reconnect_timeout'],
-  ...['shutdown_check_timeout', 'wal_receive_check_timeout', 'node_rejoin_timeout'],
-  ...['replication_lag_warning', 'replication_lag_critical', 'archive_ready_warning'],
-  ...['archive_ready_critical', 'pg_basebackup_options', 'pg_ctl_options', 'restore_command'],
-  ...['rsync_options', 'ssh_options', 'event_notification_command', 'event_notifications'],
-  ...['service_start_command', 'service_stop_command', 'service_restart_command'],
-  ...['service_reload_command', 'service_promote_command', 'repmgrd_service_start_command'],
-  ...['repmgrd_service_stop_command', 'use_primary_conninfo_password'],
-];
-
 /** Columns: name, type, default, then either unit, minimum and maximum, or the enum values. */
 export const REPMGR_FACTS: readonly SettingFact[] = readFacts(`
 failover|enum|manual|manual,automatic

@@ -100,7 +100,7 @@ export function settingsAt(
 ): PastedSetting[] {
   const given = expansion.get(path) ?? {};
   if (!isMap(given))
-    expansion.omission('ignored-key', 'none', path, 'is ignored: it must be a map of settings');
+    expansion.omission('ignored-key', 'anything', path, 'is ignored: it must be a map of settings');
   return expansion.entries(path).map(([name, value]) => {
     const origin = expansion.originAt([...path, name]);
     const locate: Locate = (finding) => origin({ ...finding, path: [] });

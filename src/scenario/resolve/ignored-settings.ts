@@ -14,7 +14,7 @@ interface Ignoring {
 
 /** Warns of each ignored name with its gap or its reason, or once of many harmless ones. */
 export function warnOfEach(
-  { findings }: Context,
+  { findings }: Pick<Context, 'findings'>,
   path: Path,
   names: readonly string[],
   { many, effectOf }: Ignoring,

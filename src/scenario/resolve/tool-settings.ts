@@ -1,11 +1,13 @@
 /** Reads the settings of tools other than Postgres, such as an HA manager or a proxy. */
 
-import type { Declared } from '../../measure/uncertainty/gaps.ts';
 import { parseSetting, type SettingFact, type SettingValue } from '../../postgres/guc/settings.ts';
-import { gapIn, listed, type SettingGaps } from '../problem.ts';
+import { declaring, type Effect } from '../../unmodelled/effects.ts';
+import type { KeyTable } from '../../unmodelled/key-table.ts';
+import { newerVersion } from '../../unmodelled/versions.ts';
+import type { Expansion, Locate } from '../expand/expansion.ts';
+import { Findings, listed, type Path } from '../problem.ts';
 import type { Context } from './context.ts';
-import { warnOfEach } from './ignored-settings.ts';
-import { asEffect } from './unmodelled-settings.ts';
+import { warnOfEach, whyIgnored } from './ignored-settings.ts';
 
 type Given = Readonly<Record<string, unknown>>;
 
@@ -30,27 +32,57 @@ function defaultOf(fact: SettingFact): SettingValue | null {
   return parsed.ok ? parsed.value : null;
 }
 
-/** Warns about each given setting that is recognized but not modelled. */
+const many = (names: readonly string[]): string =>
+  `settings are recognized but not modelled: ${listed(names)}`;
+
+/**
+ * Warns of each key of a section that `table` lists. `fixes` say, by key, what a scenario has in
+ * its place.
+ */
 export function warnUnused(
   context: Context,
   path: readonly string[],
   given: Given,
-  unused: readonly string[],
-  gaps: SettingGaps | 'none',
-  elsewhere: Readonly<Record<string, string>> = {},
+  table: Pick<KeyTable, 'names' | 'effectOf'>,
+  fixes: Readonly<Record<string, string>> = {},
 ): void {
-  const present = unused.filter((name) => given[name] !== undefined);
-  const gapOf = (name: string): Declared =>
-    gaps === 'none' ? gaps : gapIn(gaps, name, given[name]);
-  for (const name of present.filter((each) => elsewhere[each] !== undefined))
-    context.findings.omission('ignored-key', gapOf(name), [...path, name], elsewhere[name]!, {
-      atKey: true,
-    });
-  const others = present.filter((name) => elsewhere[name] === undefined);
-  warnOfEach(context, path, others, {
-    many: (names) => `settings are recognized but not modelled: ${listed(names)}`,
-    effectOf: (name) => asEffect(gapOf(name)),
-  });
+  const present = table.names.filter((name) => given[name] !== undefined);
+  const effectOf = (name: string): Effect => table.effectOf(name, given[name]);
+  for (const name of present.filter((each) => each in fixes)) {
+    const { gap, ...more } = { ...declaring(effectOf(name)), atKey: true };
+    const why = `${whyIgnored(effectOf(name))}; ${fixes[name]}`;
+    context.findings.omission('ignored-key', gap, [...path, name], why, more);
+  }
+  const others = present.filter((name) => !(name in fixes));
+  warnOfEach(context, path, others, { many, effectOf });
+}
+
+/** A key or a line of a tool's own file that is dropped before the schema sees it. */
+export interface Dropped {
+  readonly name: string;
+  readonly effect: Effect;
+  readonly locate: Locate;
+}
+
+/** Warns of dropped keys as `warnUnused` does of those in the section at `path`. */
+export function warnDropped(
+  expansion: Expansion,
+  path: Path,
+  dropped: readonly Dropped[],
+  more: { readonly isUnsimulated?: boolean } = {},
+): void {
+  // Of several lines with one keyword, one with a gap speaks for all.
+  const byName = new Map<string, Dropped>();
+  for (const each of dropped)
+    if ((byName.get(each.name)?.effect.gap ?? 'none') === 'none') byName.set(each.name, each);
+  const findings = new Findings();
+  const effectOf = (name: string): Effect => byName.get(name)!.effect;
+  warnOfEach({ findings }, path, [...byName.keys()], { many, effectOf });
+  for (const warning of findings.warnings) {
+    const { locate } = byName.get(String(warning.path.at(-1)))!;
+    const what = warning.what ?? warning.path.join('.');
+    expansion.warnAt(locate, { ...warning, what, ...more });
+  }
 }
 
 /** Returns the given version, or the default if it is missing or invalid. */
@@ -60,7 +92,19 @@ export function versionText(
   given: string | undefined,
   byDefault: string,
 ): string {
-  if (given === undefined || /^v?\d+(\.\d+){0,2}$/.test(given)) return given ?? byDefault;
-  context.findings.problem(path, 'is not a version number', { nearest: byDefault });
-  return byDefault;
+  if (given === undefined) return byDefault;
+  if (!/^v?\d+(\.\d+){0,2}$/.test(given)) {
+    context.findings.problem(path, 'is not a version number', { nearest: byDefault });
+    return byDefault;
+  }
+  warnIfNewer(context, path, given);
+  return given;
+}
+
+/** Warns if the tool whose section begins `path` has a version that is newer than the model. */
+export function warnIfNewer({ findings }: Context, path: readonly string[], version: string): void {
+  const newer = newerVersion(path[0]!, version);
+  if (newer === null) return;
+  const { gap, ...more } = declaring(newer.effect);
+  findings.omission('model-limit', gap, path, newer.why, more);
 }

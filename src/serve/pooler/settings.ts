@@ -34,7 +34,8 @@ const SINCE: Readonly<Record<string, number>> = {
 
 /** TCP's timers act on the simulated connections, and one process has no peers. */
 const NOT_PASSED_ON = /^(?:tcp_|so_reuseport$|peer_id$)/;
-const WITHOUT_PASSWORD = ['trust', 'any'];
+/** The methods that need not ask for a password from `auth_file`. */
+const WITHOUT_PASSWORD = ['trust', 'any', 'cert', 'hba', 'pam', 'ldap'];
 
 /** Of the settings that the simulation lacks, only these two lists are passed on. */
 const OF_DATABASE = ['client_encoding', 'datestyle', 'timezone', 'connect_query'];

@@ -5,19 +5,22 @@ import {
   adjustTimings,
   LEAST_TIMING,
   PATRONI_FACTS,
-  PATRONI_POSTGRESQL_UNUSED,
   PATRONI_RENAMED,
-  PATRONI_UNUSED,
   type PatroniSettings,
   WATCHDOG_FACTS,
-  WATCHDOG_UNUSED,
   type WatchdogSettings,
 } from '../../../ha/patroni-settings.ts';
 import type { WatchdogKind } from '../../../hardware/watchdog.ts';
 import { SECOND } from '../../../kernel/time.ts';
-import type { Path, SettingGaps } from '../../../scenario/problem.ts';
+import type { Path } from '../../../scenario/problem.ts';
 import type { Context } from '../../../scenario/resolve/context.ts';
 import { versionText, warnUnused, withDefaults } from '../../../scenario/resolve/tool-settings.ts';
+import type { Effect } from '../../../unmodelled/effects.ts';
+import {
+  PATRONI_KEYS,
+  PATRONI_POSTGRESQL_KEYS,
+  PATRONI_WATCHDOG_KEYS,
+} from '../../../unmodelled/patroni.ts';
 import { STORE_NAMES } from '../../stores/catalog.ts';
 import { SERVERS_ELSEWHERE } from '../helpers.ts';
 import type { Given, ManagerResolving } from '../manager.ts';
@@ -35,25 +38,10 @@ const PATRONI_VERSION = '4.1.4';
 
 /** Hints for patroni.yml keys that belong elsewhere in a scenario. */
 const PATRONI_ELSEWHERE: Readonly<Record<string, string>> = {
-  tags: 'has no effect here; set servers.NAME.tags',
-  etcd3: 'has no effect here; use the top-level `etcd` section',
-  ...Object.fromEntries(
-    STORE_NAMES.map((each) => [each, 'has no effect here; make it a top-level section']),
-  ),
-  bootstrap: 'only bootstrap.dcs is used; the rest is not simulated',
-};
-
-/** The gaps that unmodelled keys leave, of the section itself and of its `postgresql`. */
-const GAPS: SettingGaps = {
-  tags: 'failover',
-  raft: 'failover',
-  pre_promote: 'failover',
-  before_stop: 'failover',
-  standby_cluster: 'wiring',
-  slots: 'space',
-  custom_conf: 'anything',
-  parameters_primary: 'anything',
-  parameters_replica: 'anything',
+  tags: 'set servers.NAME.tags',
+  etcd3: 'use the top-level `etcd` section',
+  ...Object.fromEntries(STORE_NAMES.map((each) => [each, 'make it a top-level section'])),
+  bootstrap: 'only bootstrap.dcs is used',
 };
 
 /** Resolves the `patroni` section to the settings that Patroni would actually use. */
@@ -98,10 +86,16 @@ export function resolvePatroni(
 
 function warnUnusedPatroni(context: Context, file: Given<typeof sections>): void {
   const { postgresql = {}, watchdog = {} } = file;
-  warnUnused(context, ['patroni'], file, PATRONI_UNUSED, GAPS, PATRONI_ELSEWHERE);
+  // Without a section of its own, another DCS is simulated as the default one.
+  const hasStore = STORE_NAMES.some((each) => context.file[each] !== undefined);
+  const replaced: readonly string[] = hasStore ? [] : STORE_NAMES.slice(1);
+  const effectOf = (name: string, value: unknown): Effect =>
+    replaced.includes(name) ? PATRONI_KEYS.unknown : PATRONI_KEYS.effectOf(name, value);
+  const { names } = PATRONI_KEYS;
+  warnUnused(context, ['patroni'], file, { names, effectOf }, PATRONI_ELSEWHERE);
   const path = ['patroni', 'postgresql'];
-  warnUnused(context, path, postgresql, PATRONI_POSTGRESQL_UNUSED, GAPS, SERVERS_ELSEWHERE);
-  warnUnused(context, ['patroni', 'watchdog'], watchdog, WATCHDOG_UNUSED, 'none');
+  warnUnused(context, path, postgresql, PATRONI_POSTGRESQL_KEYS, SERVERS_ELSEWHERE);
+  warnUnused(context, ['patroni', 'watchdog'], watchdog, PATRONI_WATCHDOG_KEYS);
 }
 
 /** Tags that only newer Patroni versions support. */

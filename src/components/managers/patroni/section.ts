@@ -4,15 +4,13 @@ import {
   PATRONI_CLUSTER_WIDE,
   PATRONI_FACTS,
   PATRONI_OF_POSTGRESQL,
-  PATRONI_POSTGRESQL_UNUSED,
   PATRONI_RENAMED,
-  PATRONI_UNUSED,
   WATCHDOG_FACTS,
-  WATCHDOG_UNUSED,
 } from '../../../ha/patroni-settings.ts';
 import { WATCHDOG_KINDS } from '../../../hardware/watchdog.ts';
 import { type Expansion, isMap } from '../../../scenario/expand/expansion.ts';
 import type { PastedSetting } from '../../../scenario/expand/pasted.ts';
+import { settingsAt } from '../../../scenario/expand/settings.ts';
 import { listed, type Path } from '../../../scenario/problem.ts';
 import {
   type Descriptions,
@@ -25,6 +23,12 @@ import {
   unused,
   word,
 } from '../../../scenario/schema/values.ts';
+import {
+  PATRONI_KEYS,
+  PATRONI_POSTGRESQL_KEYS,
+  PATRONI_WATCHDOG_KEYS,
+} from '../../../unmodelled/patroni.ts';
+import { plainNames } from '../../../unmodelled/tool-rules.ts';
 import { takeParameters } from '../helpers.ts';
 
 const PATRONI: Descriptions = {
@@ -84,7 +88,7 @@ const patroniPostgresql = section("Patroni's postgresql", {
     'a map of PostgreSQL settings for all servers, which the top-level `postgresql` overrides; ' +
       'if `bootstrap.dcs` is given, cluster-wide ones such as max_connections count only there',
   ),
-  ...unused(PATRONI_POSTGRESQL_UNUSED),
+  ...unused(plainNames(PATRONI_POSTGRESQL_KEYS)),
 });
 
 const schema = section('Patroni', {
@@ -104,12 +108,12 @@ const schema = section('Patroni', {
           'outside the host, which resets a paused host too; default software, which the ' +
           'result then states as an assumption',
       ),
-      ...unused(WATCHDOG_UNUSED),
+      ...unused(plainNames(PATRONI_WATCHDOG_KEYS)),
     }),
     'settings of the watchdog that `fencing: watchdog` provides',
   ),
   postgresql: optional(patroniPostgresql, 'the `postgresql` section of patroni.yml'),
-  ...unused(PATRONI_UNUSED),
+  ...unused(plainNames(PATRONI_KEYS)),
   bootstrap: pastedKey(
     'the `bootstrap` section of patroni.yml, of which only the settings under `dcs` take effect, ' +
       'including its `postgresql.parameters`',
@@ -125,12 +129,14 @@ export const sections = {
   ),
 };
 
+const APPLY_DELAY = 'recovery_min_apply_delay';
+
 /** Moves `bootstrap.dcs` to the section, and returns the PostgreSQL parameters. */
 export function liftPatroni(expansion: Expansion): PastedSetting[] {
   const dcs = ['patroni', 'bootstrap', 'dcs'];
-  const local = takeParameters(expansion, ['patroni']);
+  const local = takeSettings(expansion, ['patroni']);
   if (!isMap(expansion.get(dcs))) return local;
-  const dynamic = takeParameters(expansion, dcs);
+  const dynamic = takeSettings(expansion, dcs);
   dropMisplaced(expansion, dcs);
   for (const [key] of expansion.entries([...dcs, 'postgresql']))
     liftValid(expansion, dcs, ['postgresql', key]);
@@ -147,6 +153,16 @@ export function liftPatroni(expansion: Expansion): PastedSetting[] {
     expansion.warnAt(ignored[0]!.locate, { code: 'ignored-key', gap: 'none', ...finding });
   }
   return [...dynamic, ...local.filter((setting) => !ignored.includes(setting))];
+}
+
+/** Removes and returns the parameters, with the delay that `recovery_conf` gives each standby. */
+function takeSettings(expansion: Expansion, section: Path): PastedSetting[] {
+  const parameters = takeParameters(expansion, section);
+  const path = [...section, 'postgresql', 'recovery_conf'];
+  if (expansion.get([...path, APPLY_DELAY]) === undefined) return parameters;
+  const delay = settingsAt(expansion, path, 'nested').filter(({ name }) => name === APPLY_DELAY);
+  expansion.set(expansion.entries(path).length > 1 ? [...path, APPLY_DELAY] : path, undefined);
+  return [...parameters, ...delay];
 }
 
 /** Removes the keys that Patroni reads only elsewhere (patroni/config.py), each with a warning. */
@@ -169,7 +185,7 @@ function dropMisplaced(expansion: Expansion, dcs: Path): void {
   }
 }
 
-/** Patroni ignores what it cannot use in its dynamic configuration, so that is only a warning. */
+/** Patroni starts with any dynamic configuration, and a newer one may read what the model cannot. */
 function liftValid(expansion: Expansion, dcs: Path, keys: readonly string[]): void {
   const from = [...dcs, ...keys];
   const value = expansion.get(from);
@@ -178,7 +194,11 @@ function liftValid(expansion: Expansion, dcs: Path, keys: readonly string[]): vo
   const issue = schema.safeParse(alone).error?.issues[0];
   if (issue === undefined) expansion.move(from, ['patroni', ...keys]);
   else {
-    const why = issue.code === 'unrecognized_keys' ? 'Patroni has no such setting' : issue.message;
-    expansion.omission('ignored-key', 'none', from, `is ignored: ${why}`, { atKey: true });
+    const why =
+      issue.code === 'unrecognized_keys'
+        ? 'the simulated Patroni has no such setting'
+        : issue.message;
+    const { gap } = PATRONI_KEYS.unknown;
+    expansion.omission('ignored-key', gap, from, `is ignored: ${why}`, { atKey: true });
   }
 }

@@ -75,7 +75,7 @@ export function reportEtcdOptions({ source, settings, given }: EtcdFile, draft: 
   const rest = new SettingsCopy(draft, source);
   rest.copy(given, [], [], {
     handled: ['initial-cluster', ...Object.keys(settings)],
-    harmless: [...etcd.unused, ...Object.keys(given).filter((key) => HARMLESS.test(key))],
+    harmless: [...etcd.unused.names, ...Object.keys(given).filter((key) => HARMLESS.test(key))],
     warned: RISKY,
   });
   rest.reportIgnored();

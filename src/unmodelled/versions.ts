@@ -1,0 +1,56 @@
+/** Judges a release of a tool that is newer than the model. */
+import { type Effect, harmless } from './effects.ts';
+import { OF_MANAGER } from './tool-rules.ts';
+
+interface Modelled {
+  readonly title: string;
+  /** The newest series that the model follows, which may be the tool's main branch. */
+  readonly newest: string;
+  /** The newest release, if the model tells the releases of one series apart. */
+  readonly patch?: string;
+  readonly isManager?: true;
+}
+
+/** By the name of the tool's section. */
+const MODELLED: Readonly<Record<string, Modelled>> = {
+  patroni: { title: 'Patroni', newest: '4.2', patch: '4.1.4', isManager: true },
+  pg_auto_failover: { title: 'pg_auto_failover', newest: '2.3', isManager: true },
+  cloudnative_pg: { title: 'CloudNativePG', newest: '1.30', isManager: true },
+  repmgr: { title: 'repmgr', newest: '5.5', isManager: true },
+  etcd: { title: 'etcd', newest: '3.6' },
+  consul: { title: 'Consul', newest: '1.20' },
+  zookeeper: { title: 'ZooKeeper', newest: '3.9' },
+  kubernetes: { title: 'Kubernetes', newest: '1.32' },
+  pgbouncer: { title: 'PgBouncer', newest: '1.25' },
+  citus: { title: 'Citus', newest: '13.2' },
+};
+
+export interface NewerVersion {
+  /** A clause without its subject, such as `is newer than the model, …`. */
+  readonly why: string;
+  /** A new series of an HA manager counts as an unknown key of its section. */
+  readonly effect: Effect;
+}
+
+/** Returns null if the model knows this version, such as `v4.1` or `3.5.9`, of a section's tool. */
+export function newerVersion(tool: string, version: string): NewerVersion | null {
+  const modelled = MODELLED[tool];
+  if (modelled === undefined) return null;
+  const { title, newest, patch, isManager } = modelled;
+  const as = (known: string): string =>
+    `is newer than the model, so ${title} ${version} is simulated as ${known}`;
+  const [major = 0, minor = 0, fix = 0] = numbersOf(version);
+  const [newestMajor = 0, newestMinor = 0] = numbersOf(newest);
+  if (major > newestMajor || (major === newestMajor && minor > newestMinor)) {
+    const effect = isManager ? OF_MANAGER : harmless('its settings keep their meaning');
+    return { why: as(newest), effect };
+  }
+  const known = numbersOf(patch ?? '');
+  return major === known[0] && minor === known[1] && fix > known[2]!
+    ? { why: as(patch!), effect: harmless('a release within a series only fixes bugs') }
+    : null;
+}
+
+function numbersOf(version: string): number[] {
+  return (/\d+(?:\.\d+)*/.exec(version)?.[0] ?? '').split('.').map(Number);
+}
