@@ -186,10 +186,10 @@ describe('nested settings', () => {
     expect(load(text).scenario.brain).toMatchObject({
       ...{ settings: { failoverDelay: 7 * S }, readiness: { periodSeconds: 2 * S } },
     });
-    expect(warnings(text).join()).toContain('probes.startup, probes.readiness.timeoutSeconds');
+    expect(warnings(text).join()).toMatch(/probes.startup: .*probes.readiness.timeoutSeconds: /);
   });
 
-  test("haproxy.cfg's keywords apply, or share one warning", () => {
+  test("haproxy.cfg's keywords apply, or get a warning", () => {
     const text = minimal(`haproxy:
   option httpchk: GET /replica?lag=1MB
   http-check expect: status 200
@@ -202,7 +202,7 @@ describe('nested settings', () => {
       ...{ httpchk: '/replica?lag=1MB', redispatch: true, inter: 5 * S },
       ...{ 'timeout connect': 4 * S, 'timeout client': 60 * S },
     });
-    expect(warnings(text).join()).toContain('option tcplog, default-server port, stats socket');
+    expect(warnings(text).join()).toMatch(/option tcplog: .*default-server port: .*stats socket: /);
     const primary = minimal('haproxy: {option httpchk: OPTIONS /master}');
     expect(load(primary).scenario.haproxy!.settings.httpchk).toBe('/replica');
     expect(problems(minimal('haproxy: {timeout conect: 1s}'))[0]).toContain('timeout connect?');

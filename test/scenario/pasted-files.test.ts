@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { load, minimal, problems, warnings } from './support.ts';
 
 const S = 1_000_000_000;
-const UNUSED = 'is recognized but not modelled';
+const UNUSED = 'is not modelled, and has no effect';
 
 /** Real configuration files contain many keys that the simulation does not use. */
 describe('sections pasted from a running system', () => {

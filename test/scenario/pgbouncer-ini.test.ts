@@ -56,7 +56,7 @@ test('pasted text needs no section header, and its unknown settings give a warni
     main: { server: 'pg1', conf: 'min_pool_size = 2\npool_mdoe = x' },
   });
   expect(pooler?.settings).toMatchObject({ min_pool_size: 2 });
-  expect(messages).toContain('without effect: pool_mdoe');
+  expect(messages).toContain('pool_mdoe: is not a known setting');
 });
 
 test('errors point into the file', () => {

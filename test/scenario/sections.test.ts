@@ -124,19 +124,17 @@ describe('Patroni and etcd', () => {
   test('irrelevant sections of patroni.yml produce warnings', () => {
     expect(
       warnings(minimal('patroni: {scope: batman, postgresql: {use_pg_rewind: true}}')),
-    ).toEqual([
-      expect.stringContaining('patroni.scope: is not modelled, and has no effect'),
-    ]);
+    ).toEqual([expect.stringContaining('patroni.scope: is not modelled, and has no effect')]);
   });
 
   test.each([
-    ['patroni: {postgresql: {data_dir: /data}}', 'postgresql.data_dir: is recognized but'],
-    ['patroni: {watchdog: {device: /dev/watchdog}}', 'watchdog.device: is recognized but'],
+    ['patroni: {postgresql: {data_dir: /data}}', 'postgresql.data_dir: is not modelled'],
+    ['patroni: {watchdog: {device: /dev/watchdog}}', 'watchdog.device: is not modelled'],
     [
       'patroni: {}\netcd: {quota-backend-bytes: 8589934592}',
-      'quota-backend-bytes: is recognized but',
+      'quota-backend-bytes: is not modelled',
     ],
-    ['repmgr: {promote_command: repmgr standby promote}', 'promote_command: is recognized but'],
+    ['repmgr: {promote_command: repmgr standby promote}', 'promote_command: is not modelled'],
     ['repmgr: {priority: 50}', 'set repmgr.nodes.NAME.priority'],
   ])('%s is recognized and has no effect', (line, why) => {
     expect(warnings(minimal(line))).toEqual([expect.stringContaining(why)]);

@@ -104,6 +104,7 @@ test.each([
   ['patroni: {etcd3: {hosts: a, invented: 1}}', 'management'],
   ['patroni: {postgresql: {recovery_conf: {invented: 1}}}', 'management'],
   ['patroni: {consul: {host: a}}', 'management'],
+  ['patroni: {postgresql: {parameters: {synchronous_commit: invented}}}', 'anything'],
   ['haproxy: {option: invented}', 'waits'],
   [ini('invented = 1'), 'waits'],
 ])('%s reaches as far as its section', (sections, kind) => {

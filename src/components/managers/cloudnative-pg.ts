@@ -318,12 +318,19 @@ export interface CloudNativePgSpec extends HaManagerNeeds, ManagerOptions {
 
 const VERSION = '1.30';
 
+/** Hints for the fields of a Cluster that a scenario gives elsewhere. */
+const ELSEWHERE: Readonly<Record<string, string>> = {
+  resources: 'give the cores and the memory under `hardware` instead',
+  storage: 'give the disk under `hardware` instead',
+  walStorage: "give the disk's wal_size under `hardware` instead",
+};
+
 function resolveCloudNativePg(
   { context, hosts, servers }: ManagerResolving,
   given: Given<typeof sections>,
 ): CloudNativePgSpec {
   const path = ['cloudnative_pg'];
-  warnUnused(context, path, given, fieldsOf());
+  warnUnused(context, path, given, fieldsOf(), ELSEWHERE);
   const { postgresql = {}, replicationSlots = {} } = given;
   const slots = [...path, 'replicationSlots'];
   warnUnused(context, slots, replicationSlots, fieldsOf('replicationSlots'));

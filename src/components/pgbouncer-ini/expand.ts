@@ -101,6 +101,7 @@ function expandPooler(expansion: Expansion, path: Path, isModelled: IsModelled):
     ({ name, value, source, offset }): Dropped => ({
       name,
       effect: PGBOUNCER_KEYS.effectOf(name, value),
+      isUnknown: !PGBOUNCER_KEYS.has(name),
       locate: (finding) => source.locate({ ...finding, path, atKey: false, offset }),
     }),
   );

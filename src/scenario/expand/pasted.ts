@@ -9,7 +9,7 @@ import {
 import { isFormula, parseFormula } from '../../postgres/guc/settings-formula.ts';
 import { INCLUDES } from '../../postgres/guc/settings-text.ts';
 import { listed, type Path } from '../problem.ts';
-import { invalidValue } from '../resolve/settings.ts';
+import { invalidValue, isModelledSetting } from '../resolve/settings.ts';
 import type { Expansion, Locate } from './expansion.ts';
 
 /** A setting that was not written directly in a `postgresql` section. */
@@ -64,7 +64,8 @@ export function usableSettings(
       expansion.warnAt(locate, {
         ...finding,
         code: 'ignored-key',
-        gap: 'none',
+        // The real server has some value, which may not be the default.
+        gap: isModelledSetting(name) ? 'anything' : 'none',
         why: `is ignored: ${finding.why}`,
       });
     return [];

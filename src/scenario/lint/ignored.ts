@@ -3,18 +3,18 @@ import type { Declared } from '../../measure/uncertainty/gaps.ts';
 import type { Path, WarningFinding } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 
-export const NO_EFFECT = 'is recognized but not modelled, so it has no effect';
-
 /** Dotted paths, in which `*` stands for any name, each with its warning. */
 type Ignored = Readonly<Record<string, string>>;
 
 /** Warns of the options of pgbench's tables that are not modelled. */
 export function ignoredPgbenchKeys(file: ScenarioFile): WarningFinding[] {
-  const why = `${NO_EFFECT}; to simulate foreign keys, use workload.schema`;
+  const why = 'is not modelled; to simulate foreign keys, use workload.schema';
   const checksKeys = Boolean(file.workload.pgbench?.foreign_keys);
   return [
     ...ignoredKeys(file, checksKeys ? 'work' : 'none', { 'workload.pgbench.foreign_keys': why }),
-    ...ignoredKeys(file, 'none', { 'workload.pgbench.partition_method': NO_EFFECT }),
+    ...ignoredKeys(file, 'none', {
+      'workload.pgbench.partition_method': 'has no effect without partitions',
+    }),
   ];
 }
 

@@ -62,6 +62,8 @@ export interface Dropped {
   readonly name: string;
   readonly effect: Effect;
   readonly locate: Locate;
+  /** Set if no table lists it. */
+  readonly isUnknown?: boolean;
 }
 
 /** Warns of dropped keys as `warnUnused` does of those in the section at `path`. */
@@ -79,9 +81,10 @@ export function warnDropped(
   const effectOf = (name: string): Effect => byName.get(name)!.effect;
   warnOfEach({ findings }, path, [...byName.keys()], { many, effectOf });
   for (const warning of findings.warnings) {
-    const { locate } = byName.get(String(warning.path.at(-1)))!;
+    const { locate, isUnknown } = byName.get(String(warning.path.at(-1)))!;
     const what = warning.what ?? warning.path.join('.');
-    expansion.warnAt(locate, { ...warning, what, ...more });
+    const why = isUnknown ? 'is not a known setting, and is ignored' : warning.why;
+    expansion.warnAt(locate, { ...warning, what, why, ...more });
   }
 }
 
