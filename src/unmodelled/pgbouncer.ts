@@ -4,7 +4,7 @@
  *
  * Source: PgBouncer 1.25, doc/config.md.
  */
-import { gapWhen, harmless } from './effects.ts';
+import { type Effect, gapWhen, harmless } from './effects.ts';
 import { KeyTable, whenOn } from './key-table.ts';
 import {
   ACCESS,
@@ -23,16 +23,18 @@ import {
 const TRIVIAL =
   /^(?:select 1|set (?:search_path|time ?zone|application_name|datestyle)\b[^;]*)? ?;?$/i;
 
+const NOT_SENT = harmless('it only concerns parameters that simulated clients do not send');
+
+/** The effects of the settings that every file has, which are not worth a warning. */
+export const OF_EVERY_FILE: readonly Effect[] = [ADDRESS, FILE, NAME, LOGGING, ACCESS, NOT_SENT];
+
 export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
   [ADDRESS, 'listen_addr listen_port host port unix_socket_*'],
   [FILE, 'logfile pidfile conffile resolv_conf'],
   [NAME, 'dbname service_name job_name application_name application_name_add_host'],
   [LOGGING, 'log_* syslog* stats_period'],
   [ACCESS, 'user admin_users stats_users auth_* client_tls* server_tls*'],
-  [
-    harmless('it only concerns parameters that simulated clients do not send'),
-    'ignore_startup_parameters track_extra_parameters client_encoding datestyle timezone',
-  ],
+  [NOT_SENT, 'ignore_startup_parameters track_extra_parameters client_encoding datestyle timezone'],
   [harmless('it only sends a notice to the client'), 'query_wait_notify login_notify_message'],
   [
     harmless('it only tunes how PgBouncer reads its sockets'),

@@ -364,7 +364,8 @@ describe('a key that is not read', () => {
   });
 
   test("is none that a manager's model has, and none of repmgr's is lost", async () => {
-    const read = /^(?:node_|conninfo|data_dir|pg_bindir|use_repl|priority|location|\w+_command)/;
+    const read =
+      /^(?:node_|conninfo|data_dir|pg_bindir|use_repl|recovery_min|priority|location|\w+_command)/;
     for (const key of plainNames(REPMGR_KEYS).filter((each) => !read.test(each))) {
       const { notes } = await importTexts({ a: node(1, `${key}=1`) });
       expect(notes.map(({ text }) => text).join()).toContain(key);

@@ -223,8 +223,8 @@ describe('unsupported features are rejected at run time', () => {
     const loaded = loadScenario(TEXT, { file: 's.yaml', plans });
     const told = loaded.ok ? loaded.warnings.map(formatProblem) : [];
     expect(told.filter((warning) => warning.includes('storage parameter'))).toEqual([
-      's.yaml:4:3: the storage parameter user_catalog_table: is recognized but not modelled, ' +
-        'so it has no effect',
+      's.yaml:4:3: the storage parameter user_catalog_table: is not modelled, although it ' +
+        'affects the real system',
     ]);
   });
 });

@@ -1,5 +1,5 @@
 /** Derives the settings of one pool from `pgbouncer.ini` (PgBouncer's doc/config.md). */
-import { PGBOUNCER_KEYS } from '../../unmodelled/pgbouncer.ts';
+import { OF_EVERY_FILE, PGBOUNCER_KEYS } from '../../unmodelled/pgbouncer.ts';
 import type { IniSetting, IniSettings, IniText, PgbouncerIni } from './syntax.ts';
 
 /** The names in `[databases]` and `[users]` of settings that `[pgbouncer]` calls otherwise. */
@@ -60,7 +60,7 @@ export function poolOf<Source extends IniText>(
   return {
     settings: new Map([...merged].filter(([name]) => isModelled(name))),
     unmodelled: others.filter(
-      ({ name, value }) => PGBOUNCER_KEYS.effectOf(name, value).gap !== 'none',
+      ({ name, value }) => !OF_EVERY_FILE.includes(PGBOUNCER_KEYS.effectOf(name, value)),
     ),
     others: new Map(others.map(({ name, value }) => [name, value])),
   };

@@ -8,7 +8,7 @@ type Ignored = Readonly<Record<string, string>>;
 
 /** Warns of the options of pgbench's tables that are not modelled. */
 export function ignoredPgbenchKeys(file: ScenarioFile): WarningFinding[] {
-  const why = 'is not modelled; to simulate foreign keys, use workload.schema';
+  const why = 'has no effect in the model; to simulate foreign keys, use workload.schema';
   const checksKeys = Boolean(file.workload.pgbench?.foreign_keys);
   return [
     ...ignoredKeys(file, checksKeys ? 'work' : 'none', { 'workload.pgbench.foreign_keys': why }),

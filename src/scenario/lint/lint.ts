@@ -2,10 +2,14 @@ import { connectionsForAll } from '../../postgres/guc/modelled-settings.ts';
 import { isUsedOption } from '../../postgres/heap/table-options.ts';
 import { literalOf } from '../../sql/compile/tables/predicates.ts';
 import type { Assignment } from '../../sql/parse/clauses.ts';
+import { declaring } from '../../unmodelled/effects.ts';
+import { STORAGE_PARAMETER_KEYS } from '../../unmodelled/storage-parameters.ts';
+import { combined } from '../../unmodelled/tool-rules.ts';
 import type { Catalog } from '../catalog.ts';
 import type { Scenario } from '../model.ts';
 import { mostConnections } from '../offered-load.ts';
 import { type Finding, omissions, type WarningFinding, withCode, withGap } from '../problem.ts';
+import { whyIgnored } from '../resolve/ignored-settings.ts';
 import { explainedStatements } from '../resolve/workload/plans.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { inspectScripts } from '../scripts.ts';
@@ -36,7 +40,7 @@ export function lint(scenario: Scenario, file: ScenarioFile, catalog: Catalog): 
     ...withCode('likely-mistake', disksFullOfWal(scenario)),
     ...withGap('model-limit', 'work', otherIndexes(scenario)),
     ...withGap('model-limit', 'waits', lockstepWarnings(scenario, scripts)),
-    ...withGap('ignored-key', 'none', unusedOptions(scenario)),
+    ...unusedOptions(scenario),
     ...omissions('approximated-sql', scriptWarnings(scenario, scripts)),
     ...omissions('approximated-sql', statementWarnings(scenario, scripts)),
     ...plannerSettingWarnings(scenario, file, catalog, scripts),
@@ -137,13 +141,23 @@ function changesConstant({ previous, value }: Assignment): boolean {
 }
 
 /** Warns about unmodelled storage parameters (CREATE TABLE ... WITH), as for settings. */
-function unusedOptions({ workload: { plans } }: Scenario): Finding[] {
-  const given = (plans?.catalog.tables ?? []).flatMap(({ options }) => Object.keys(options ?? {}));
-  const unused = [...new Set(given)].filter((name) => !isUsedOption(name));
-  return unused.map((name) => ({
-    path: ['workload', 'schema'],
-    what: `the storage parameter ${name}`,
-    why: 'is recognized but not modelled, so it has no effect',
-    atKey: true,
-  }));
+function unusedOptions({ workload: { plans } }: Scenario): WarningFinding[] {
+  const given = (plans?.catalog.tables ?? []).flatMap(({ options }) =>
+    Object.entries(options ?? {}),
+  );
+  const byName = Map.groupBy(given, ([name]) => name);
+  return [...byName].flatMap(([name, entries]): WarningFinding | [] => {
+    if (isUsedOption(name)) return [];
+    const effect = combined(
+      entries.map(([, value]) => STORAGE_PARAMETER_KEYS.effectOf(name, value)),
+    );
+    return {
+      code: 'ignored-key',
+      ...declaring(effect),
+      path: ['workload', 'schema'],
+      what: `the storage parameter ${name}`,
+      why: whyIgnored(effect),
+      atKey: true,
+    };
+  });
 }

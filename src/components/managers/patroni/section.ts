@@ -185,7 +185,7 @@ function dropMisplaced(expansion: Expansion, dcs: Path): void {
   }
 }
 
-/** Patroni starts with any dynamic configuration, and a newer one may read what the model cannot. */
+/** Patroni starts despite an unusable dynamic setting, and a newer release may read it. */
 function liftValid(expansion: Expansion, dcs: Path, keys: readonly string[]): void {
   const from = [...dcs, ...keys];
   const value = expansion.get(from);
