@@ -1,6 +1,8 @@
 /** Recognizes managed services by the settings that they add to PostgreSQL. */
+
 import { SERVICES as MODELLED } from '../components/services/catalog.ts';
 import { counted } from '../kernel/format.ts';
+import { effectOfSetting } from '../sql/script/ignored-settings.ts';
 import type { Draft } from './draft.ts';
 import { listOf } from './notes.ts';
 import { PRIMARY } from './servers.ts';
@@ -69,9 +71,11 @@ export function applyService(draft: Draft): void {
     );
     return;
   }
+  const isHarmless = (name: string): boolean =>
+    effectOfSetting(name, settings.get(name)!.value).gap === 'none';
   const internal = [
     ...names.filter((name) => ARCHIVING.test(name) || (storage && DURABILITY.test(name))),
-    ...names.filter(isServiceSetting),
+    ...names.filter((name) => isServiceSetting(name) && isHarmless(name)),
   ];
   for (const name of internal) settings.delete(name);
   const what = `${counted(internal.length, 'setting')} that ${title} manages`;

@@ -7,7 +7,6 @@ import {
   defaultOf,
   findSetting,
   isSettable,
-  MODELLED,
   measureOf,
   POSTGRES_VERSIONS,
   parseSetting,
@@ -15,17 +14,19 @@ import {
   type SettingValue,
 } from '../postgres/guc/settings.ts';
 import { isFormula } from '../postgres/guc/settings-formula.ts';
-import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../sql/script/planner-settings.ts';
+import { effectOfSetting, isModelledSetting } from '../sql/script/ignored-settings.ts';
 import type { Draft } from './draft.ts';
 import { listOf } from './notes.ts';
 import { applyService } from './settings-services.ts';
 import { noteUnusable } from './unread/facts.ts';
-import { gapOfUnusedSetting } from './unread/omissions.ts';
+import { unreadOfEffect } from './unread/leftovers.ts';
 
 /** Only their presence matters to the model, and their text may hold credentials. */
 const COMMANDS = ['archive_command', 'archive_library', 'restore_command'];
 /** These name things on one particular server. */
-const LOCAL = ['primary_slot_name', 'temp_tablespaces', 'recovery_min_apply_delay'];
+const PER_SERVER = ['primary_slot_name', 'temp_tablespaces', 'recovery_min_apply_delay'];
+
+type Given = NonNullable<ReturnType<Draft['settings']['get']>>;
 
 /** Sets the `postgresql` section. Returns the settings in it, in bytes and nanoseconds. */
 export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue> {
@@ -44,11 +45,7 @@ export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue
       if (parsed?.ok && isDefault(draft, fact!, parsed.value, version)) continue;
       if (fact && !isSettable(fact)) continue;
       if (fact === undefined || !isUsed(fact.name)) {
-        // A server logs every statement for as long as it takes to collect a log for the import.
-        const isForImport = Boolean(draft.workload.logged) && name.startsWith('log_');
-        const gap = isForImport ? 'none' : gapOfUnusedSetting(name, given.value);
-        if (gap === 'none') unused.push(name);
-        else draft.notes.warning(source, `${name} is not simulated`, gap);
+        if (!noteGap(draft, name, given, version)) unused.push(name);
       } else if (name === 'synchronous_standby_names' && /\$[{A-Z]/.test(String(given.value)))
         noteUnusable(draft.notes, source, name, 'its value has a variable');
       else if (isFormula(fact, given.value)) {
@@ -75,6 +72,28 @@ export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue
   return chosen;
 }
 
+/** Records the gap of a setting that the model does not use. Returns false if it has none. */
+function noteGap(draft: Draft, name: string, given: Given, version: number): boolean {
+  // A server logs every statement for as long as it takes to collect a log for the import.
+  if (draft.workload.logged && name.startsWith('log_')) return false;
+  const { source, value } = given;
+  const effect = effectOfSetting(name, value, version);
+  if (effect.gap === 'none' || isKeptElsewhere(draft, name)) return false;
+  const what = `the setting ${name} is not simulated`;
+  // The scenario keeps a setting whose effect has a bound, so that each run can apply that.
+  if (effect.factor !== undefined && /^[\w.,\s-]+$/.test(String(value))) {
+    draft.set(['postgresql', name], value, 'not simulated; each run allows for its cost');
+    draft.notes.mapped(source, `${name}, whose cost each run allows for`);
+  } else draft.notes.unread(source, unreadOfEffect(effect, { name, what }));
+  return true;
+}
+
+/** Whether the standbys' own keys stand for a setting. Slots are named after their standbys. */
+function isKeptElsewhere(draft: Draft, name: string): boolean {
+  const isOn = (server: string): boolean => draft.get(['servers', server, name]) !== undefined;
+  return name === 'primary_slot_name' || draft.keys(['servers']).some(isOn);
+}
+
 function versionOf({ version, notes }: Draft): number {
   const [oldest, newest] = [POSTGRES_VERSIONS[0]!, POSTGRES_VERSIONS.at(-1)!];
   if (version === null) {
@@ -98,8 +117,7 @@ function versionOf({ version, notes }: Draft): number {
 
 /** Whether the model reads a setting. */
 export function isUsed(name: string): boolean {
-  const isRead = Object.hasOwn(MODELLED, name) || PLANNER_SETTINGS.includes(name);
-  return (isRead || name === PLAN_CACHE_MODE) && !LOCAL.includes(name);
+  return isModelledSetting(name) && !PER_SERVER.includes(name);
 }
 
 /** HA managers have defaults of their own for these, so Postgres's default is worth writing. */

@@ -62,6 +62,8 @@ export interface ComparisonResult {
   counting?: string;
   /** The `basis` in words, such as a metric without observations; for a step, its outcome. */
   reason?: string;
+  /** The subjects of the gaps that leave it undecided. */
+  gaps?: string[];
   /**
    * Present if it neither passed nor failed: the run lacks the evidence for it, `--fast` cannot
    * estimate one of its metrics, or a run that it names gave no conclusive result.
@@ -78,6 +80,8 @@ export interface InvariantResult {
   reason?: string;
   /** For `not observed`: present if it held, but unfinished work or a gap could break it. */
   undecided?: true;
+  /** The subjects of the gaps that leave it undecided. */
+  gaps?: string[];
   /** For `held`: a clause for each harm that happened, but that the invariant does not cover. */
   exemptions?: string[];
   /** For a violation only: the simulated second, the servers or sessions, and the reason. */

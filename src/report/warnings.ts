@@ -3,11 +3,12 @@
 import { counted } from '../kernel/format.ts';
 import { quotedName } from '../measure/names.ts';
 import type { RunResult } from '../measure/result.ts';
-import { gapName, isAccepted, needsFault } from '../measure/uncertainty/gaps.ts';
+import { gapName, gapSubjectOf, isAccepted, subjectsOf } from '../measure/uncertainty/gaps.ts';
 import { wholeCauseOf } from '../measure/unfinished/warnings.ts';
 import { codedWarnings, type Warning } from '../measure/warnings.ts';
 import { isTextAbout } from '../scenario/checks/concerns.ts';
 import { listed } from '../scenario/problem.ts';
+import { decidingGaps } from './gaps.ts';
 import type { Report } from './report.ts';
 import { shortNames } from './terminal/tables.ts';
 
@@ -129,10 +130,12 @@ export function briefWarnings(report: Report): { shown: Note[]; rest: Note[] } {
   const { runs, warned = [], conclusion } = report;
   const isAnswered = ({ code }: Warning) =>
     Boolean(conclusion?.text) && (QUESTIONS.includes(code) || REMEDIES.includes(code));
+  const described = subjectsOf(decidingGaps(runs));
   const isUseful = (warning: Warning, run: RunResult) =>
     !isAnswered(warning) &&
     !isStatedHarm(warning, run) &&
-    !isIdleLimit(warning, run) &&
+    !isClosed(warning, run) &&
+    !(warning.gap && described.includes(gapSubjectOf(warning))) &&
     !isAcceptedLimit(warning, run) &&
     (warning.code !== 'inexact-cost' || statesCost(report));
   const reduced = runs.map((run): RunResult => {
@@ -171,10 +174,11 @@ function statesCost({ runs, showsBill, conclusion }: Report): boolean {
   });
 }
 
-/** Whether a warning is about a limit of the model that needs a fault, and left the run no gap. */
-function isIdleLimit({ code, gap = 'none' }: Warning, { gaps = [] }: RunResult): boolean {
-  if (code !== 'model-limit' || gap === 'none') return false;
-  return needsFault(gap) && !gaps.some(({ kind }) => kind === gap);
+/** Whether a warning is about input whose gap the run has closed, or the user has accepted. */
+function isClosed(warning: Warning, { gaps = [] }: RunResult): boolean {
+  const { code, gap = 'none' } = warning;
+  if (!['model-limit', 'ignored-key'].includes(code) || gap === 'none') return false;
+  return !gaps.some(({ subject }) => subject === gapSubjectOf(warning));
 }
 
 /** Returns each warning not in `known` once, by rank, naming its variants unless all have it. */

@@ -10,6 +10,7 @@ import {
 import { looksLikeJson } from '../scenario/document/json.ts';
 import { readObject, type ScenarioObject } from '../scenario/document/object.ts';
 import { readYaml } from '../scenario/document/yaml.ts';
+import { unknownAcceptedGaps } from '../scenario/lint/accepted-gaps.ts';
 import { unmeasuredMetrics } from '../scenario/lint/metrics.ts';
 import { unusedDefinitions } from '../scenario/lint/unused.ts';
 import { withCommentedGuesses } from '../scenario/migration/comments.ts';
@@ -119,6 +120,7 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
       ...unused[i]!,
       ...metricWarnings(run, runs.runs),
       ...(i === 0 ? answerWarnings(runs.runs, pipeline) : []),
+      ...(i === 0 ? unknownAcceptedGaps(runs.runs) : []),
     ]),
   );
   const warnings = inTextOrder([...base.warnings, ...first!.warnings]);

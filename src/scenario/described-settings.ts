@@ -8,7 +8,7 @@ import {
   SETTING_FACTS,
   type SettingFact,
 } from '../postgres/guc/settings.ts';
-import { isModelledSetting } from './resolve/settings.ts';
+import { isModelledSetting } from '../sql/script/ignored-settings.ts';
 import { defaultText, settingDescription } from './schema/values.ts';
 
 const [OLDEST, NEWEST] = [POSTGRES_VERSIONS[0], POSTGRES_VERSIONS.at(-1)];

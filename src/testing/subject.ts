@@ -8,6 +8,7 @@ import { Random } from '../kernel/random.ts';
 import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
 import { findInvariant } from '../measure/invariants/catalog.ts';
 import type { Promised } from '../measure/invariants/watches.ts';
+import { dependsOnRun } from '../measure/uncertainty/gaps.ts';
 import { buildWorld, dependsOnDuration } from '../run/build/world.ts';
 import { type Rescheduled, reschedule } from '../run/reschedule.ts';
 import { simulateAlone } from '../run/simulate.ts';
@@ -246,8 +247,9 @@ export class Subject {
     seed: number,
     { promised: invariants, checks: slo, mayEndEarly }: Judging,
   ): Observation {
-    // `openByGaps` applies the scenario's own gaps to all trials at once.
-    const scenario = { ...rescheduled, invariants, slo, claims: [], gaps: [] };
+    // `openByGaps` applies the scenario's other gaps to all trials at once.
+    const gaps = slo.length > 0 ? lastingGaps(rescheduled).filter(dependsOnRun) : [];
+    const scenario = { ...rescheduled, invariants, slo, claims: [], gaps };
     let watches!: TrialWatches;
     const result = simulateAlone(
       { ...this.run, scenario, observe: [], expect: [] },
@@ -263,7 +265,8 @@ export class Subject {
     );
     if ('refused' in result)
       throw new Error(`no such trial: ${result.refused.map(problemText).join('; ')}`);
-    const withGaps = { ...result, gaps: [...lastingGaps(rescheduled), ...(result.gaps ?? [])] };
+    const fixed = lastingGaps(rescheduled).filter((gap) => !gaps.includes(gap));
+    const withGaps = { ...result, gaps: [...fixed, ...(result.gaps ?? [])] };
     const checks = [
       ...(result.slo ?? []),
       ...this.predicates.map((each, i) => judgePredicate(each, i + 1, scenario, withGaps)),

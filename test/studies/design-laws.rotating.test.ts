@@ -4,7 +4,7 @@ import { builtInSimulator } from '../../bench/profiles/agreement.ts';
 import { compareDesigns } from '../../src/index.ts';
 import { Random } from '../../src/kernel/index.ts';
 import { loadScenario } from '../../src/run/load.ts';
-import { isModelledSetting } from '../../src/scenario/resolve/settings.ts';
+import { isModelledSetting } from '../../src/sql/script/ignored-settings.ts';
 import { EXHAUSTIVE } from '../helpers/sample.ts';
 import { lawSeeds } from '../helpers/seeds.ts';
 import { ask, estimate } from './design-question.ts';

@@ -14,7 +14,8 @@ const SUBJECT = 'postgresql.include';
 const ACCEPT = `accept_gaps=[${SUBJECT}]`;
 const SCENARIO = {
   duration: '5s',
-  postgresql: { include: 'tuning.conf', shared_buffers: '16MB' },
+  // Every command must close the gap of temp_file_limit, since no statement writes such a file.
+  postgresql: { include: 'tuning.conf', shared_buffers: '16MB', temp_file_limit: '1GB' },
   hardware: { db: { instance: 'm7g.large' } },
   servers: { pg1: { hardware: 'db' } },
   workload: { clients: { app: { count: 2, rate: '20/s', run: 'simple-update' } } },

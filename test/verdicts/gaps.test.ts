@@ -5,7 +5,7 @@ import { simulate } from '../../src/run/simulate.ts';
 
 const APP = { count: 2, rate: '50/s', run: 'simple-update' };
 const BASE = { duration: '2s', servers: { pg1: {} }, workload: { clients: { app: APP } } };
-const LOGGED = { postgresql: { log_statement: 'all' } };
+const LOGGED = { postgresql: { log_statement_stats: true } };
 
 function run(keys) {
   const loaded = loadScenario({ ...BASE, ...keys });
@@ -45,7 +45,7 @@ describe('work that is not simulated', () => {
 test.each([
   [{ log_statement: 'ddl', log_min_duration_statement: '1s', timezone: 'Asia/Tokyo' }, []],
   [{ temp_file_limit: -1, log_duration: false }, []],
-  [{ temp_file_limit: '1GB', 'pg_stat_statements.max': 1 }, ['errors']],
+  [{ default_transaction_deferrable: true, 'pg_stat_statements.max': 1 }, ['waits']],
   [{ port: 1, bonjour: true, cluster_name: 'a', jit: false, log_duration: true }, ['work']],
   [{ include_dir: 'conf.d' }, ['anything']],
 ])('the settings %j leave the gaps %j', (postgresql, kinds) => {

@@ -239,7 +239,9 @@ export function warnedFirst(
   { warnings }: LoadedScenario,
   options: RunOptions,
 ): LoadedScenario['warnings'] {
-  return options.verbose || printedFormats(options).length > 0 ? warnings : earlyWarnings(warnings);
+  if (options.verbose || printedFormats(options).length > 0) return warnings;
+  // The run decides whether an ignored key is a gap, and the report then describes it.
+  return earlyWarnings(warnings.filter(({ code, gap }) => code !== 'ignored-key' || !gap));
 }
 
 type Choice = { ok: true; runs: number[] } | { ok: false; message: string };

@@ -1,5 +1,6 @@
 /** The gaps that settings and statements leave when an import has to drop them. */
-import { gapOfSetting } from '../../scenario/resolve/unmodelled-settings.ts';
+import { effectOfSet } from '../../sql/script/ignored-settings.ts';
+import type { Effect } from '../../unmodelled/effects.ts';
 import type { Note } from '../notes.ts';
 import { outcomesOfSettings } from './deciding-settings.ts';
 import type { DeclaredGap, LeftoverKind } from './leftovers.ts';
@@ -23,28 +24,21 @@ export function gapOfStatement(share: number): DeclaredGap {
   return { kind: 'load', name: 'statement', what, share };
 }
 
+/** The leftovers for the gaps of a session's settings. Its statements' time was measured. */
+const OF_SESSIONS: Partial<Record<Effect['gap'], LeftoverKind>> = {
+  durability: 'commits',
+  errors: 'aborts',
+  waits: 'locks',
+};
+
 /**
  * Returns the kind of gap that a session's setting leaves if no script has it. `name` may be the
- * modes of a transaction, and an unknown `value` is `$1`. Settings that only change how long a
- * statement takes leave none, because that time was measured.
+ * modes of a transaction, and an unknown `value` is `$1`.
  */
 export function kindOfSessionSetting(name: string, value: string): LeftoverKind | 'none' {
-  if (name === 'synchronous_commit') {
-    if (/^'?remote_apply\b/i.test(value)) return 'locks';
-    return /^'?(?:on|true|yes|1)\b/i.test(value) ? 'none' : 'commits';
-  }
-  if (/^(?:lock|statement|transaction|idle_\w+)_timeout$/.test(name))
-    return /^'?0\D*$/.test(value) ? 'none' : 'aborts';
-  if (name.endsWith('transaction_isolation')) return /committed/i.test(value) ? 'none' : 'aborts';
-  return /SERIALIZABLE|REPEATABLE/.test(name) && !name.includes('READ ONLY') ? 'aborts' : 'none';
-}
-
-/** Returns the gap of a server's setting that the model does not use. */
-export function gapOfUnusedSetting(name: string, value: unknown): DeclaredGap {
-  const gap = gapOfSetting(name, value);
-  if (gap === 'none') return gap;
-  const kind = gap === 'errors' ? 'limit' : gap === 'waits' ? 'queue' : 'tuning';
-  return { kind, name, what: `the setting ${name} is not simulated` };
+  if (/^[A-Z]/.test(name))
+    return /SERIALIZABLE|REPEATABLE/.test(name) && !name.includes('READ ONLY') ? 'aborts' : 'none';
+  return OF_SESSIONS[effectOfSet(name, value.replace(/^'(.*)'$/s, '$1')).gap] ?? 'none';
 }
 
 /** Returns the gap of a key that was removed because the scenario did not run with it. */

@@ -2,8 +2,10 @@
  * A gap is something that pgherd knows it has not simulated or counted. The place that leaves it
  * out declares its kind, and the judge passes no requirement that it could break.
  */
+
 import type { Evidence, GapKind } from '../../unmodelled/effects.ts';
 import type { Concern } from '../meaning.ts';
+import type { Warning } from '../warnings.ts';
 
 /** Whether the simulated figures are too good, too bad, or wrong in an unknown direction. */
 export type Direction = 'optimistic' | 'pessimistic' | 'unknown';
@@ -107,9 +109,14 @@ export function gapOf(kind: GapKind, what: string, text: string): Gap {
   return { subject: gapName(what), kind, ...EFFECTS[kind], text };
 }
 
-/** Whether a gap of this kind changes nothing while no part fails. */
-export function needsFault(kind: GapKind): boolean {
-  return 'needsFault' in EFFECTS[kind];
+/** Returns the name of the gap that a warning declares: its subject, or else its code. */
+export function gapSubjectOf(warning: Warning): string {
+  return gapName(('subject' in warning && warning.subject) || warning.code);
+}
+
+/** Whether the figures of a run can close a gap or bound it, even in a run with faults. */
+export function dependsOnRun({ when, factor }: Gap): boolean {
+  return factor !== undefined || (when !== undefined && when.quantity !== 'faults');
 }
 
 /** Whether a gap's subject is in `accepted`, or is a key below one of them. */
@@ -126,11 +133,16 @@ export function gapsHiding(concern: Concern, gaps: readonly Gap[]): Gap[] {
   return gaps.filter((gap) => gap.direction !== 'pessimistic' && gap.concerns.includes(concern));
 }
 
+/** Returns the names of the gaps, each once. */
+export function subjectsOf(gaps: readonly Gap[]): string[] {
+  return [...new Set(gaps.map(({ subject }) => subject))];
+}
+
 /** Says why a requirement that these gaps could break is undecided; null without a gap. */
 export function undecidedByGaps(gaps: readonly Gap[]): string | null {
   const [first] = gaps;
   if (first === undefined) return null;
-  const subjects = [...new Set(gaps.map(({ subject }) => subject))];
+  const subjects = subjectsOf(gaps);
   const them = subjects.length === 1 ? 'this gap' : `this gap and ${subjects.length - 1} more`;
   return (
     `it could fail for what was not simulated: ${first.text}. To accept ${them}, add ` +

@@ -1,8 +1,10 @@
 /** The checks that a run fails, and the reasons why it decides nothing. */
+
 import { checksOf, failedChecksOf } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { sides } from '../../scenario/checks/display.ts';
 import { namesRun } from '../../scenario/checks/expression.ts';
+import { couldFailFor } from '../gaps.ts';
 import { type Content, html } from '../html/markup.ts';
 import { withQuotes } from './sentences.ts';
 
@@ -34,8 +36,10 @@ export function failedChecks(run: RunResult): FailedCheck[] {
 export function whyInconclusive(runs: readonly RunResult[]): Content {
   const precondition = runs.flatMap(({ observe }) => observe).find(({ holds }) => !holds);
   const undecided = precondition ?? runs.flatMap(checksOf).find((each) => each.undecided);
-  if (undecided?.undecided && (namesRun(undecided.text) || !runs.some((run) => run.estimated)))
-    return html`, because <code>${undecided.text}</code> is undecided (${sides(undecided)})`;
+  if (undecided?.undecided && (namesRun(undecided.text) || !runs.some((run) => run.estimated))) {
+    const why = undecided.gaps ? couldFailFor(undecided.gaps) : sides(undecided);
+    return html`, because <code>${undecided.text}</code> is undecided (${why})`;
+  }
   if (undecided?.undecided)
     return html`, because --fast cannot decide <code>${undecided.text}</code>`;
   if (precondition) {
@@ -48,6 +52,7 @@ export function whyInconclusive(runs: readonly RunResult[]): Content {
     return html`, because --fast cannot decide <code>${idle.name}</code>`;
   if (idle === undefined) return null;
   const state = idle.undecided ? 'is undecided' : 'was never exercised';
-  const reason = idle.reason ? html` (${withQuotes(idle.reason)})` : null;
+  const why = idle.gaps ? couldFailFor(idle.gaps) : idle.reason;
+  const reason = why ? html` (${withQuotes(why)})` : null;
   return html`, because the invariant <code>${idle.name}</code> ${state}${reason}`;
 }

@@ -5,11 +5,13 @@ import { checksOf, isChecked } from '../../measure/checks.ts';
 import type { RunResult, Verdict } from '../../measure/result.ts';
 import { sides } from '../../scenario/checks/display.ts';
 import { failedChecks } from '../answer/failed-checks.ts';
+import { couldFailFor } from '../gaps.ts';
 import { harmPredicate, harmsOf } from '../harm.ts';
 import { type Shown, shownOf } from '../html/shown.ts';
 import { descriptionOf } from '../names.ts';
 import type { Report } from '../report.ts';
 import { invariantLabel, type Mark, markOf, outcomeOf, SIGNS, standingOf } from '../verdicts.ts';
+import { gapLines } from './gaps.ts';
 import { paragraph, type Style, wrap } from './style.ts';
 import { shortNames } from './tables.ts';
 
@@ -67,7 +69,8 @@ export function variantLines(report: Report, style: Style, isVerbose: boolean): 
     ];
   });
   const counts = countLines([...folded], shown.length > 0 && !isVerbose, style);
-  return [...lines, ...counts, ...(hasHarmWords ? [] : harmLegend(all, style))];
+  const legend = hasHarmWords ? [] : harmLegend(all, style);
+  return [...lines, ...counts, ...legend, ...gapLines(report, style, isVerbose)];
 }
 
 /** Explains the sign of harm, which stands before variants and before rows of the table. */
@@ -146,8 +149,9 @@ function reasonLines(run: RunResult, style: Style, stated: string | null = null)
   lines.push(...invariantLines(run, style));
   for (const comparison of checksOf(run).filter(({ holds, text }) => !holds && text !== stated)) {
     const kind = run.slo?.includes(comparison) ? 'slo ' : '';
+    const why = comparison.gaps ? couldFailFor(comparison.gaps) : sides(comparison);
     const colour = comparison.undecided ? style.doubtful : style.bad;
-    lines.push(...indented(`${kind}${comparison.text}: ${sides(comparison)}`, style).map(colour));
+    lines.push(...indented(`${kind}${comparison.text}: ${why}`, style).map(colour));
   }
   return lines;
 }
@@ -155,13 +159,13 @@ function reasonLines(run: RunResult, style: Style, stated: string | null = null)
 /** Renders each invariant that was violated or not decided, or that passed with an exemption. */
 function invariantLines(run: RunResult, style: Style): string[] {
   return run.invariants.flatMap((invariant) => {
-    const { name, verdict, at, who, why, exemptions } = invariant;
+    const { name, verdict, at, who, why, exemptions, gaps } = invariant;
     if (verdict === 'held' && !exemptions) return [];
     if (verdict === 'broken') {
       const text = `the invariant ${name} is violated at ${formatSeconds(at!)} (${who}): ${why}`;
       return indented(text, style).map(style.bad);
     }
-    const label = invariantLabel(invariant, run);
+    const label = gaps ? `undecided: ${couldFailFor(gaps)}` : invariantLabel(invariant, run);
     const text = `the invariant ${name} ${exemptions ? label : `was ${label}`}`;
     return indented(text, style).map(style.doubtful);
   });

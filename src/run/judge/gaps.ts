@@ -2,7 +2,12 @@
 
 import { findInvariant } from '../../measure/invariants/catalog.ts';
 import type { InvariantResult } from '../../measure/result.ts';
-import { type Gap, gapsHiding, undecidedByGaps } from '../../measure/uncertainty/gaps.ts';
+import {
+  type Gap,
+  gapsHiding,
+  subjectsOf,
+  undecidedByGaps,
+} from '../../measure/uncertainty/gaps.ts';
 import type { Requirement } from '../requirements.ts';
 import { BoundCheck, type Term } from './bound-check.ts';
 
@@ -45,10 +50,14 @@ export function whyOpen(
   return undecidedByGaps(gapsBreaking(new BoundCheck(check, 'plain', { run: { metrics, gaps } })));
 }
 
+function gapsBreakingInvariant(name: string, gaps: readonly Gap[]): Gap[] {
+  const concern = findInvariant(name)?.concern;
+  return concern ? gapsHiding(concern, gaps) : [];
+}
+
 /** Says why an invariant that has held is undecided; null if no gap could break it. */
 export function whyInvariantOpen(name: string, gaps: readonly Gap[]): string | null {
-  const concern = findInvariant(name)?.concern;
-  return concern ? undecidedByGaps(gapsHiding(concern, gaps)) : null;
+  return undecidedByGaps(gapsBreakingInvariant(name, gaps));
 }
 
 /** Leaves the invariants undecided that have held, but that a gap could break. */
@@ -57,8 +66,10 @@ export function invariantsWithGaps(
   gaps: readonly Gap[],
 ): InvariantResult[] {
   return results.map((result) => {
-    const reason = result.verdict === 'held' ? whyInvariantOpen(result.name, gaps) : null;
+    const { name, verdict } = result;
+    const open = verdict === 'held' ? gapsBreakingInvariant(name, gaps) : [];
+    const reason = undecidedByGaps(open);
     if (reason === null) return result;
-    return { name: result.name, verdict: 'not observed', reason, undecided: true };
+    return { name, verdict: 'not observed', reason, undecided: true, gaps: subjectsOf(open) };
   });
 }

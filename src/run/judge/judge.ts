@@ -49,7 +49,11 @@ export function judgeCheck(
     const counting = explainFigure(bound);
     return { text, left, right, holds, ...(counting !== null && { counting }) };
   }
-  const why = { basis: reason.kind, reason: describeReason(reason, bound.isExcerpt) };
+  const why = {
+    basis: reason.kind,
+    reason: describeReason(reason, bound.isExcerpt),
+    ...(reason.kind === 'gap' && { gaps: reason.gaps }),
+  };
   // The other sections state what a run's metrics are, which is false of one that it lacks.
   const status =
     reason.kind === 'no-samples' && section !== 'slo' ? 'failed' : STATUSES[reason.kind];

@@ -52,7 +52,7 @@ export type Reason =
   /** Unfinished work could still break it. */
   | { readonly kind: 'unfinished'; readonly entry: Unfinished }
   /** Something that was not simulated could break it. */
-  | { readonly kind: 'gap'; readonly why: string }
+  | { readonly kind: 'gap'; readonly why: string; readonly gaps: string[] }
   /** A shortcut, or the lack of some run, keeps the command from judging it. */
   | { readonly kind: 'no-evidence'; readonly why: string };
 

@@ -4,7 +4,7 @@ import type { Concern } from '../../measure/meaning.ts';
 import { read } from '../../measure/reading.ts';
 import { possibleDowntime } from '../../measure/requests/required.ts';
 import { isLongestDowntime } from '../../measure/resolve.ts';
-import { undecidedByGaps } from '../../measure/uncertainty/gaps.ts';
+import { subjectsOf, undecidedByGaps } from '../../measure/uncertainty/gaps.ts';
 import type { Unfinished } from '../../measure/unfinished/entry.ts';
 import { worsensForGood } from '../../measure/unfinished/lasting.ts';
 import { reaches } from '../../measure/unfinished/reach.ts';
@@ -22,8 +22,9 @@ export function findReason(bound: BoundCheck): Reason {
   const reason = findReasonAsSimulated(bound);
   const hasPassed =
     reason.kind === 'measured' ? bound.outcome.holds : reason.kind === 'no-failover-needed';
-  const why = hasPassed && bound.section === 'slo' ? undecidedByGaps(gapsBreaking(bound)) : null;
-  return why === null ? reason : { kind: 'gap', why };
+  const gaps = hasPassed && bound.section === 'slo' ? gapsBreaking(bound) : [];
+  const why = undecidedByGaps(gaps);
+  return why === null ? reason : { kind: 'gap', why, gaps: subjectsOf(gaps) };
 }
 
 function findReasonAsSimulated(bound: BoundCheck): Reason {

@@ -2,7 +2,6 @@ import {
   defaultSettings,
   findSetting,
   isSettable,
-  MODELLED,
   majorVersion,
   POSTGRES_VERSIONS,
   type PostgresSettings,
@@ -18,7 +17,8 @@ import {
 } from '../../postgres/guc/settings-formula.ts';
 import { INCLUDES } from '../../postgres/guc/settings-text.ts';
 import { PLANNER_WORK_MEM_LIMIT } from '../../sql/compile/settings.ts';
-import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../sql/script/planner-settings.ts';
+import { effectOfSetting, isModelledSetting } from '../../sql/script/ignored-settings.ts';
+import { declaring } from '../../unmodelled/effects.ts';
 import type { Machine } from '../model.ts';
 import { type Finding, listed, type Path } from '../problem.ts';
 import { keyHint } from '../schema/unknown-keys.ts';
@@ -27,14 +27,6 @@ import { nearest } from '../suggest.ts';
 import { unitMeant, withUnitSpelled } from '../units.ts';
 import type { Context } from './context.ts';
 import { warnOfEach } from './ignored-settings.ts';
-import { asEffect, gapOfSetting } from './unmodelled-settings.ts';
-
-const FOR_PLANS: ReadonlySet<string> = new Set([...PLANNER_SETTINGS, PLAN_CACHE_MODE]);
-
-/** Whether the simulation or the query planner reads a setting. */
-export function isModelledSetting(name: string): boolean {
-  return Object.hasOwn(MODELLED, name) || FOR_PLANS.has(name);
-}
 
 /** Whether a fault of the scenario takes the default of one of its keys from a setting. */
 function isReadByFault({ file, catalog }: Context, name: string): boolean {
@@ -101,8 +93,9 @@ export function readSettings(
     }
     if (written > NEWEST && findSetting(name, version) === undefined) {
       const why = `is ignored: it is not a setting of PostgreSQL ${version}, which is simulated`;
-      const hints = { atKey: true, nearest: nearest(name, settingNames(version)) };
-      context.findings.omission('ignored-key', 'none', at, why, hints);
+      const { gap, ...more } = declaring(effectOfSetting(name, value, version));
+      const hints = { atKey: true, nearest: nearest(name, settingNames(version)), ...more };
+      context.findings.omission('ignored-key', gap, at, why, hints);
       continue;
     }
     const fact = factOf(context, at, name, version);
@@ -124,10 +117,10 @@ export function readSettings(
     if (price !== undefined)
       context.findings.omission('model-limit', 'corruption', at, price, { atKey: true });
   }
-  warnUnmodelled(context, path, unmodelled, settings, version);
+  warnUnmodelled(context, path, unmodelled, raw, settings, version);
   warnOfEach(context, path, ofExtensions, {
     many: (names) => `settings of extensions are not modelled: ${listed(prefixesOf(names))}`,
-    effectOf: (name) => asEffect(gapOfSetting(name, raw?.[name])),
+    effectOf: (name) => effectOfSetting(name, raw?.[name]),
   });
   return settings;
 }
@@ -143,6 +136,7 @@ function warnUnmodelled(
   context: Context,
   path: Path,
   names: readonly string[],
+  raw: Raw | undefined,
   settings: Readonly<Record<string, SettingValue>>,
   version: number,
 ): void {
@@ -158,8 +152,7 @@ function warnUnmodelled(
       const which = changed.length === 0 ? 'all have their default' : `changed: ${listed(changed)}`;
       return `settings are recognized but not modelled; ${which}`;
     },
-    effectOf: (name) =>
-      asEffect(changedOf([name]).map((each) => gapOfSetting(each, settings[each]))[0] ?? 'none'),
+    effectOf: (name) => effectOfSetting(name, raw?.[name], version),
   });
 }
 

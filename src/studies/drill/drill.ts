@@ -126,7 +126,7 @@ export async function drill(
     rates,
     response: testbed.response,
     ...remedies,
-    requirements: withDrillGaps(run, requirements, warnings),
+    requirements: withDrillGaps(run, requirements, warnings, testbed.underLoad),
     assumptions: conditionsOf(testbed),
     ...matchField(run.scenario),
     ...assumedFields(assumed, [...scenarioWarningsOf(run), ...warnings, ...loadWarningsOf(base)]),

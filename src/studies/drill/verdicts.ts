@@ -1,7 +1,9 @@
 /** Gives each requirement of a scenario its verdict in a drill. */
 
+import type { RunResult } from '../../measure/result.ts';
 import { isAccepted } from '../../measure/uncertainty/gaps.ts';
 import type { Warning } from '../../measure/warnings.ts';
+import { gapsLeftBy } from '../../run/judge/gap-evidence.ts';
 import { whyOpen } from '../../run/judge/gaps.ts';
 import { declaredGaps } from '../../run/judge/run-gaps.ts';
 import { type Requirement, requirementsOf } from '../../run/requirements.ts';
@@ -76,15 +78,18 @@ export function withUnreadFacts(
 
 /**
  * Leaves each pass undecided that a gap of the scenario or of the drill's `warnings` could break.
- * What an import did not read can also reopen a failure, and so has `withUnreadFacts`.
+ * The result is that of the healthy run under load. What an import did not read can also reopen
+ * a failure, and so has `withUnreadFacts`.
  */
 export function withDrillGaps(
   { scenario }: Run,
   verdicts: readonly DrillVerdict[],
   warnings: readonly Warning[],
+  { metrics }: RunResult,
 ): DrillVerdict[] {
+  const known = lastingGaps(scenario).filter((gap) => !isUnread(gap));
   const gaps = [
-    ...lastingGaps(scenario).filter((gap) => !isUnread(gap)),
+    ...gapsLeftBy(known, { scenario, metrics, isOfFailures: true }),
     ...declaredGaps(scenario, warnings),
   ];
   return requirementsOf(scenario).map((requirement, i) => {

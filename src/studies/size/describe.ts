@@ -6,7 +6,6 @@ import { addedSafeguards } from '../../components/wiring/failover.ts';
 import { remove, type Values } from '../../components/wiring/values.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import type { RunResult } from '../../measure/result.ts';
-import { whyInvariantOpen } from '../../run/judge/gaps.ts';
 import type { Machine } from '../../scenario/model.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import { writeSize } from '../../scenario/units.ts';
@@ -71,8 +70,8 @@ export function winnerScenario(run: Run, result: RunResult, name: string, label:
     .filter((check, index) => areMet[index] || !(hasFaults || isAboutFailure(check)))
     .map(({ text }) => text);
   const invariants = ((run.values['invariants'] ?? []) as unknown[]).filter((_, index) => {
-    const { name = '', verdict, reason } = result.invariants[index] ?? {};
-    return verdict === 'held' || reason === whyInvariantOpen(name, result.gaps ?? []);
+    const { verdict, gaps } = result.invariants[index] ?? {};
+    return verdict === 'held' || gaps !== undefined;
   });
   return {
     name: `${name}-sized`,

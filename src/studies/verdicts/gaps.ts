@@ -4,15 +4,16 @@
  */
 
 import type { Gap } from '../../measure/uncertainty/gaps.ts';
-import { whyInvariantOpen, whyOpen } from '../../run/judge/gaps.ts';
+import { gapsLeftBy } from '../../run/judge/gap-evidence.ts';
+import { whyOpen } from '../../run/judge/gaps.ts';
 import { gapsArisenIn } from '../../run/judge/run-gaps.ts';
 import type { Requirement } from '../../run/requirements.ts';
 import type { Sample } from '../simulator.ts';
 import { type Judgement, undecided } from './judge.ts';
 
 /**
- * Sets aside each pass of one of `requirements` that a gap could break: one of `known`, or one that
- * arose in the runs that decided it.
+ * Sets aside each pass of one of `requirements` that a gap could break: one of `known` that the
+ * runs which decided it leave open, or one that arose in them.
  */
 export function withGaps(
   judgements: readonly Judgement[],
@@ -20,22 +21,26 @@ export function withGaps(
   known: readonly Gap[],
   samples: readonly Sample[],
 ): Judgement[] {
-  const all = [...known, ...gapsArisenIn(samples.map(({ result }) => result))];
-  const hasFaults = samples.some(({ run }) => run.scenario.faults.length > 0);
+  const arisen = gapsArisenIn(samples.map(({ result }) => result));
+  const leftBy = (isOfFailures: boolean): Gap[] =>
+    samples.length === 0
+      ? known.filter(({ needsFault }) => isOfFailures || !needsFault)
+      : samples.flatMap(({ run: { scenario }, result: { metrics } }) =>
+          gapsLeftBy(known, { scenario, metrics, isOfFailures }),
+        );
   return judgements.map((judged) => {
     const requirement = judged.holds && requirements.find(({ text }) => text === judged.text);
     if (!requirement) return judged;
-    const isOfFaults = hasFaults || !['window', 'duration'].includes(requirement.needs);
-    const gaps = all.filter(({ needsFault }) => isOfFaults || !needsFault);
+    const gaps = [...leftBy(!['window', 'duration'].includes(requirement.needs)), ...arisen];
     const why = whyOpen(requirement, gaps, judged.left);
     return why === null ? judged : setAsideForGap(judged.text, why);
   });
 }
 
 /** Sets aside the invariants of a run that have held, but that a gap could break. */
-export function invariantsOpenIn({ result: { invariants, gaps = [] } }: Sample): Judgement[] {
-  return invariants.flatMap(({ name, reason }) =>
-    reason === whyInvariantOpen(name, gaps) ? setAsideForGap(name, reason) : [],
+export function invariantsOpenIn({ result: { invariants } }: Sample): Judgement[] {
+  return invariants.flatMap(({ name, reason, gaps }) =>
+    gaps ? setAsideForGap(name, reason!) : [],
   );
 }
 

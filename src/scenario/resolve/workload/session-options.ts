@@ -1,8 +1,10 @@
 import { SESSION_SETTINGS } from '../../../postgres/guc/session-settings.ts';
 import type { TransactionSettings } from '../../../postgres/protocol/statement.ts';
+import { effectOfSetting, isModelledSetting } from '../../../sql/script/ignored-settings.ts';
+import { declaring } from '../../../unmodelled/effects.ts';
 import type { Path } from '../../problem.ts';
 import type { Context } from '../context.ts';
-import { DEFAULT_VERSION, isModelledSetting, readSettings } from '../settings.ts';
+import { DEFAULT_VERSION, readSettings } from '../settings.ts';
 
 /** Matches one command-line setting: `-c name=value` or `--name=value`. */
 const OPTION = /\s*(?:-c\s*|--)([A-Za-z_][\w.-]*)=((?:\\.|[^\s\\])*)/y;
@@ -30,13 +32,12 @@ export function sessionSettings(
   for (const [name, value] of Object.entries(values)) {
     const known = SESSION_SETTINGS.get(name);
     if (known !== undefined) settings[known] = value;
-    else
-      context.findings.omission(
-        'ignored-key',
-        isModelledSetting(name) ? 'plan' : 'none',
-        path,
-        `${name} is not modelled as a session setting, so it has no effect`,
-      );
+    // `readSettings` has warned of those that a server's section does not model either.
+    else if (isModelledSetting(name)) {
+      const { gap, ...more } = declaring(effectOfSetting(name, raw[name]));
+      const why = `${name} is not modelled as a session setting`;
+      context.findings.omission('ignored-key', gap, path, why, more);
+    }
   }
   return settings;
 }

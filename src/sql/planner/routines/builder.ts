@@ -21,10 +21,11 @@ import {
   nodeAs,
   parseSql,
 } from '../../parse/parser.ts';
+import { effectOfSet } from '../../script/ignored-settings.ts';
 import type { SqlGap } from '../../script/problem.ts';
 import { findAdvisoryCall } from '../../script/statements/advisory-locks.ts';
-import { gapOfSetting } from '../../script/statements/setting-gaps.ts';
 import { ServerStopped } from '../server-stopped.ts';
+import { gapOfSet } from '../set-gap.ts';
 import type { DataType, Routine } from './catalog.ts';
 import { planInnerStatement } from './inner-statement.ts';
 import type { RoutinePlanner } from './planner.ts';
@@ -354,12 +355,13 @@ function argumentNodes(routine: Routine, call: FuncCall): (Node | undefined)[] {
 
 /** Returns the gap that is left by skipping a call of set_config. */
 function gapOfConfig({ args = [] }: FuncCall): SqlGap {
-  return gapOfSetting(findNodes(args[0], 'A_Const')[0]?.sval?.sval ?? '');
+  const name = findNodes(args[0], 'A_Const')[0]?.sval?.sval;
+  return name === undefined ? 'none' : effectOfSet(name).gap;
 }
 
 /** Returns the gap that is left by skipping a statement that has no plan. */
 function gapOfUtility(node: Node): SqlGap {
-  if ('VariableSetStmt' in node) return gapOfSetting(node.VariableSetStmt.name ?? '');
+  if ('VariableSetStmt' in node) return gapOfSet(node.VariableSetStmt);
   if ('LockStmt' in node) return 'waits';
   const isHarmless = /^(ConstraintsSet|Listen|Unlisten)Stmt$/;
   return isHarmless.test(kindOf(node)) ? 'none' : 'work';

@@ -14,7 +14,7 @@ import {
 } from '../../parse/parser.ts';
 import { type MetaCommand, type ScriptStatement, scriptItems } from '../../parse/psql-script.ts';
 import type { SqlGap } from '../../script/problem.ts';
-import { gapOfSetting } from '../../script/statements/setting-gaps.ts';
+import { gapOfSet } from '../set-gap.ts';
 import { type DumpedStatistics, statisticsIn } from './dump-statistics.ts';
 
 /** A statement to run on the server. */
@@ -266,8 +266,7 @@ function gapOfSkipped(node: Node): SqlGap {
     nodeAs(node, 'AlterSystemStmt') ??
     nodeAs(node, 'AlterDatabaseSetStmt') ??
     nodeAs(node, 'AlterRoleSetStmt');
-  const { kind, name = '' } = altered?.setstmt ?? {};
-  return kind === 'VAR_SET_VALUE' ? gapOfSetting(name) : 'none';
+  return altered?.setstmt ? gapOfSet(altered.setstmt) : 'none';
 }
 
 function hasNoEffect(node: Node): boolean {

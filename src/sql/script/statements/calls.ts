@@ -3,6 +3,7 @@ import { MICROSECOND, MILLISECOND, MINUTE, NEVER, SECOND } from '../../../kernel
 import type { SessionEffects } from '../../../postgres/executor/session-effects.ts';
 import { isXidFunction, type XidCall, xidCallOf } from '../../../postgres/executor/xid-calls.ts';
 import { IGNORED_FUNCTIONS } from '../../../unmodelled/functions.ts';
+import { effectOfSet } from '../ignored-settings.ts';
 import type { Token, Tokens } from '../lexer.ts';
 import { constantOf, type Expression, type Names } from '../pgbench/expression.ts';
 import type { Environment } from '../pgbench/functions.ts';
@@ -11,7 +12,6 @@ import { Refusal } from '../problem.ts';
 import type { Template } from '../template.ts';
 import { closingBracket, splitList, sqlValue } from './computed-values.ts';
 import { isServerFunction, readServerCall } from './server-calls.ts';
-import { gapOfSetting } from './setting-gaps.ts';
 import { settingChange } from './settings.ts';
 
 /** The effects of one execution; undefined if an argument has no value. */
@@ -230,7 +230,7 @@ function configOf(
     tokens.warn(
       call,
       `is ignored, because ${why}`,
-      setting.kind === 'text' ? gapOfSetting(setting.value) : 'none',
+      setting.kind === 'text' ? effectOfSet(setting.value) : 'none',
     );
     return null;
   }

@@ -10,13 +10,14 @@ import {
 } from '../../../postgres/guc/settings.ts';
 import type { Isolation } from '../../../postgres/procarray/entry.ts';
 import type { TransactionSettings } from '../../../postgres/protocol/statement.ts';
+import type { Effect } from '../../../unmodelled/effects.ts';
+import { effectOfSet } from '../ignored-settings.ts';
 import type { Token, Tokens } from '../lexer.ts';
 import type { Expression, Names } from '../pgbench/expression.ts';
 import type { Environment } from '../pgbench/functions.ts';
 import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../planner-settings.ts';
 import { Refusal } from '../problem.ts';
 import { hasParameter } from './computed-values.ts';
-import { gapOfSetting } from './setting-gaps.ts';
 
 /** A change of settings; a function where it depends on variables, undefined for a bad value. */
 export type SettingChange =
@@ -70,7 +71,11 @@ export function settingChange(
   const key = SESSION_SETTINGS.get(fact?.name ?? '');
   const isOfTransaction = OF_TRANSACTION.includes(name.value);
   if (fact === null || (key === undefined && !isOfTransaction)) {
-    if (value !== null) tokens.warn(name, ignoredBecause(name.value), gapOfSetting(name.value));
+    if (value === null) return null;
+    const isLiteral = !hasParameter(value) && variables?.length === 0;
+    const text = isLiteral ? value.map((each) => each.value).join('') : undefined;
+    const effect = effectOfSet(name.value, text);
+    tokens.warn(name, ignoredBecause(name.value, effect), effect);
     return null;
   }
   const scope = isForSession && !isOfTransaction ? { isForSession } : {};
@@ -79,7 +84,7 @@ export function settingChange(
     tokens.warn(
       name,
       'keeps its value, because the new one is not known; write a literal value',
-      gapOfSetting(name.value),
+      effectOfSet(name.value),
     );
     return null;
   }
@@ -107,7 +112,7 @@ export function settingChange(
   throw new Refusal(value[0]!, why, settings.candidates);
 }
 
-function ignoredBecause(name: string): string {
+function ignoredBecause(name: string, { gap }: Effect): string {
   if (OF_PLANS.includes(name)) {
     return "is ignored: plans use the server's value; set it under postgresql to change them";
   }
@@ -115,5 +120,6 @@ function ignoredBecause(name: string): string {
   if (name === 'role' || name === 'session_authorization') {
     return 'is ignored: privileges and row-level security are not simulated';
   }
+  if (gap !== 'none') return 'is not modelled, although it affects the real system';
   return 'has no effect in the model; the statement only costs a round trip';
 }

@@ -2,8 +2,8 @@
 
 import { mapAt, type Values } from '../../../components/wiring/values.ts';
 import { isMap } from '../../../scenario/expand/expansion.ts';
-import { isModelledSetting } from '../../../scenario/resolve/settings.ts';
 import type { Run } from '../../../scenario/variants.ts';
+import { isModelledSetting } from '../../../sql/script/ignored-settings.ts';
 import type { Baseline } from '../../baseline/baseline.ts';
 import { plannedPeak } from '../../baseline/baseline.ts';
 import { meanLoadOf } from '../../baseline/mean-load.ts';

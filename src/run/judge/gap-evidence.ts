@@ -1,0 +1,104 @@
+/** Decides a scenario's gaps from what a run did: closes them, or bounds their effect. */
+import { highestOf, type Metrics, read } from '../../measure/reading.ts';
+import type { Gap } from '../../measure/uncertainty/gaps.ts';
+import { busiestResource } from '../../measure/utilization/busiest.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { inspectScripts } from '../../scenario/scripts.ts';
+import { machineOf } from '../../scenario/server-machine.ts';
+import type { Quantity } from '../../unmodelled/effects.ts';
+
+/** A run, or a healthy run that stands for the load during a study's failures. */
+export interface Witness {
+  readonly scenario: Scenario;
+  readonly metrics: Metrics;
+  /** Set if the verdict is about failures that this run did not have. */
+  readonly isOfFailures?: boolean;
+}
+
+/** The statements of tpcb-like, the longest of pgbench's built-in transactions. */
+const BUILT_IN_STATEMENTS = 7;
+/** Allows for the busiest second, since only the mean rate of transactions is known. */
+const PEAK_TO_MEAN = 3;
+
+/** Returns the gaps that the run leaves open, with the factors that hold at its load. */
+export function gapsLeftBy(gaps: readonly Gap[], witness: Witness): Gap[] {
+  return gaps
+    .filter(({ needsFault }) => !needsFault || hasFailures(witness))
+    .filter(({ when }) => !when || UPPER_BOUNDS[when.quantity](witness) > when.above)
+    .filter(({ closedBy }) => !closedBy?.some((name) => read(witness.metrics).exceeds(name)))
+    .map((gap) => withQueueing(gap, witness));
+}
+
+function hasFailures({ scenario, metrics, isOfFailures }: Witness): boolean {
+  if (isOfFailures || scenario.faults.length > 0) return true;
+  const run = read(metrics);
+  return run.total('servers.<server>.{oom_kills,panics}') > 0 || run.exceeds('promotions.count');
+}
+
+/** Each function returns an upper bound of its quantity. */
+const UPPER_BOUNDS: Readonly<Record<Quantity, (witness: Witness) => number>> = {
+  faults: (witness) => Number(hasFailures(witness)),
+  promotions: ({ metrics, isOfFailures }) => {
+    const run = read(metrics);
+    const refused = run.total('servers.<server>.patroni.refused.pre_promote');
+    return isOfFailures ? Infinity : run.amount('promotions.count') + refused;
+  },
+  errors: ({ metrics, isOfFailures }) =>
+    isOfFailures ? Infinity : read(metrics).amount('errors') + read(metrics).amount('retries'),
+  writes: ({ metrics }) => {
+    const run = read(metrics);
+    return run.amount('commits.acknowledged') + run.amount('commits.unknown');
+  },
+  temporaryBytes: ({ metrics }) => read(metrics).total('servers.<server>.temporary.bytes'),
+  walBytes: ({ metrics }) => read(metrics).total('servers.<server>.wal.bytes'),
+  snapshotSeconds: ({ metrics, isOfFailures }) => {
+    const ages = read(metrics).all('servers.<server>.xmin_horizon.age.max');
+    return (isOfFailures ? null : highestOf(ages)) ?? Infinity;
+  },
+  connectionRate: (witness) => (hasFailures(witness) ? Infinity : connectionRateOf(witness)),
+};
+
+/** All sessions may connect in the same second, and some connect again after each transaction. */
+function connectionRateOf({ scenario, metrics }: Witness): number {
+  let rate = 0;
+  for (const group of scenario.workload.clients.values()) {
+    const own = read(metrics, `clients.${group.name}`);
+    if (own.exceeds('errors') || own.exceeds('retries')) return Infinity;
+    const isLasting = group.connection === 'session' && !group.transactionsPerConnection;
+    rate += group.count + (isLasting ? 0 : PEAK_TO_MEAN * own.amount('throughput.tps'));
+  }
+  return rate;
+}
+
+/**
+ * Raises a gap's factor by the queueing that its work would add at the busiest resource, as in an
+ * M/M/1 queue. If that resource could be full, no factor bounds the error.
+ */
+function withQueueing({ factor, ...gap }: Gap, witness: Witness): Gap {
+  if (factor === undefined) return gap;
+  const busy = busiestResource(witness.metrics)?.utilization ?? 0;
+  const { secondsPerStatement: each } = gap;
+  const added = each === undefined ? Infinity : each * statementRateOf(witness);
+  const busier = Math.min(busy * factor, busy + added);
+  return busier < 1 ? { ...gap, factor: (factor * (1 - busy)) / (1 - busier) } : gap;
+}
+
+/** Returns the most statements per second that one core or one session can have run. */
+function statementRateOf({ scenario, metrics }: Witness): number {
+  const scripts = inspectScripts(scenario);
+  const lengthOf = (transaction: string): number => {
+    const parsed = scripts.get(transaction);
+    if (!parsed?.ok) return BUILT_IN_STATEMENTS;
+    const { commands } = parsed.program;
+    const hasLoop = commands.some((each, at) => each.kind === 'jump' && each.to <= at);
+    return hasLoop ? Infinity : commands.filter(({ kind }) => kind === 'statement').length;
+  };
+  const groups = [...scenario.workload.clients.values()];
+  const rates = groups.map(({ name, run }) => {
+    const rate = read(metrics, `clients.${name}`).amount('throughput.tps');
+    return rate && rate * Math.max(...run.map(({ transaction }) => lengthOf(transaction)));
+  });
+  const cores = Math.min(...scenario.servers.keys().map((name) => machineOf(scenario, name).cores));
+  const total = rates.reduce((sum, rate) => sum + rate, 0);
+  return Math.max(total / cores, ...rates.map((rate, i) => rate / groups[i]!.count));
+}

@@ -1,0 +1,140 @@
+/** A gap is decided from what the run did, and a report describes it once. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { plansFor } from '../../src/plans.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
+import { pgherdInProcess } from '../helpers/in-process.ts';
+
+const BASE = { duration: '2s', warmup: '0s', servers: { pg1: {} } };
+const load = (run, more = {}) => ({ clients: { app: { count: 4, rate: '50/s', run, ...more } } });
+const STANDBY = { servers: { pg1: {}, pg2: { standby_of: 'pg1' } } };
+
+function loaded(keys) {
+  const result = loadScenario({ ...BASE, workload: load('simple-update'), ...keys });
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  return result;
+}
+
+const run = (keys) => simulate(loaded(keys).runs[0]);
+const openOf = (result) => (result.gaps ?? []).map(({ subject }) => subject);
+const unread = (entry) => ({ unread: { x: { what: 'x is unread', fix: 'read it', ...entry } } });
+
+test('logging of writes matters only to a load that writes', () => {
+  const postgresql = { log_statement: 'mod' };
+  expect(openOf(run({ postgresql, workload: load('select-only') }))).toEqual([]);
+  expect(openOf(run({ postgresql }))).toEqual(['postgresql.log_statement']);
+});
+
+test('logging leaves only the limits undecided that its cost could break', () => {
+  const workload = load('select-only');
+  const { metrics } = run({ workload });
+  const slo = [1.1, 10].map((times) => `latency.mean < ${1e6 * times * metrics['latency.mean']}us`);
+  const result = run({ workload, postgresql: { log_statement: 'all' }, slo });
+  expect(result.slo).toMatchObject([{ gaps: ['postgresql.log_statement'] }, { holds: true }]);
+});
+
+test('logging that could fill the CPU has no bound', () => {
+  const keys = { postgresql: { log_statement: 'all' }, hardware: { db: { cores: 1 } } };
+  const at = (rate) =>
+    run({
+      ...keys,
+      warmup: '200ms',
+      duration: '600ms',
+      workload: load('select-only', { count: 20, rate }),
+    });
+  const { metrics } = at('2000/s');
+  const capacity = metrics['throughput.tps'] / metrics['servers.pg1.cpu.utilization'];
+  expect(at(`${Math.round(0.4 * capacity)}/s`).gaps[0].factor).toBeGreaterThan(1);
+  expect(at(`${Math.round(capacity)}/s`).gaps[0].factor).toBeUndefined();
+});
+
+test('exit_on_error matters only if a statement failed', () => {
+  const postgresql = { exit_on_error: true };
+  expect(openOf(run({ postgresql }))).toEqual([]);
+  const failing = { ...postgresql, default_transaction_read_only: true };
+  expect(openOf(run({ postgresql: failing }))).toContain('postgresql.exit_on_error');
+});
+
+test('old_snapshot_threshold matters only if a snapshot got that old', () => {
+  const report = 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;\n\\sleep 70 s\nCOMMIT;';
+  const { clients } = load('simple-update', { rate: '1/s' });
+  const workload = {
+    transactions: { report },
+    clients: { ...clients, analyst: { at: '1s', run: 'report' } },
+  };
+  const openAt = (old_snapshot_threshold) =>
+    openOf(run({ duration: '80s', workload, postgresql: { version: 16, old_snapshot_threshold } }));
+  expect(openAt('1min')).toEqual(['postgresql.old_snapshot_threshold']);
+  expect(openAt('2min')).toEqual([]);
+});
+
+test('a limit on temporary files matters only if the run wrote that much', async () => {
+  const runWith = async (temp_file_limit) => {
+    const workload = {
+      schema: 'CREATE TABLE t (id int PRIMARY KEY, body text);',
+      statistics: { t: { rows: 100_000 } },
+      transactions: { sort: 'SELECT * FROM t ORDER BY body;' },
+      clients: { app: { at: '0s', run: 'sort' } },
+    };
+    const postgresql = { work_mem: '64kB', temp_file_limit };
+    const file = { ...BASE, workload, postgresql };
+    return simulate(loadScenario(file, { plans: await plansFor(file) }).runs[0]);
+  };
+  const written = (await runWith(-1)).metrics['servers.pg1.temporary.bytes'] / 1024;
+  expect(openOf(await runWith(Math.ceil(written) + 1))).toEqual([]);
+  expect(openOf(await runWith(Math.floor(written / 2)))).toEqual(['postgresql.temp_file_limit']);
+});
+
+test('an unread timer needs a fault, a hook needs a promotion, and a route needs neither', () => {
+  const openIn = (when, faults) => {
+    const keys = { ...STANDBY, ...unread({ affects: ['downtime'], ...when }), faults };
+    return openOf(run({ ...keys, duration: '5s' })).length;
+  };
+  const runs = [[], [{ at: '1s', pause: 'pg2', for: '1s' }], [{ at: '1s', promote: 'pg2' }]];
+  expect(runs.map((faults) => openIn({ when: 'faults' }, faults))).toEqual([0, 1, 1]);
+  expect(runs.map((faults) => openIn({ when: 'promotions' }, faults))).toEqual([0, 0, 1]);
+  expect(runs.map((faults) => openIn({}, faults))).toEqual([1, 1, 1]);
+});
+
+test('a limit on the rate of connections matters only to clients that could exceed it', () => {
+  const limit = unread({ affects: ['waits'], when: 'connectionRate', above: 20 });
+  const openWith = (client) => openOf(run({ ...limit, workload: load('select-only', client) }));
+  expect(openWith({})).toEqual([]);
+  expect(openWith({ count: 30 })).toEqual(['unread.x']);
+  expect(openWith({ connection: 'per-transaction' })).toEqual(['unread.x']);
+});
+
+test('an entry of accept_gaps that names nothing gets a warning', () => {
+  const variants = { logged: { set: { 'postgresql.log_duration': true } } };
+  const warningsOf = (...accept_gaps) =>
+    loaded({ postgresql: { exit_on_error: true }, variants, accept_gaps }).warnings.filter(
+      ({ code }) => code === 'likely-mistake',
+    );
+  expect(warningsOf('postgresql', 'postgresql.log_duration', 'cold-cache', 'fast')).toEqual([]);
+  expect(warningsOf('postgresql.exit_on_eror')).toMatchObject([
+    { nearest: 'postgresql.exit_on_error' },
+  ]);
+});
+
+test('a report describes a gap once, however many checks it leaves undecided', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgherd-gaps-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'db.json');
+  const keys = {
+    workload: load('select-only'),
+    postgresql: { log_statement_stats: true, temp_file_limit: '1GB' },
+    variants: { other: { set: { seed: 2 } } },
+    slo: ['latency.p99 < 1s', 'errors == 0'],
+  };
+  writeFileSync(file, JSON.stringify({ ...BASE, ...keys }));
+  const { status, out, err } = await pgherdInProcess(['run', file]);
+  const text = (out + err).replace(/\s+/g, ' ');
+  expect(status).toBe(3);
+  expect(text.match(/is not modelled/g)).toHaveLength(1);
+  expect(text.match(/accept_gaps: .*?]/g)).toEqual([
+    'accept_gaps: [postgresql.log_statement_stats]',
+  ]);
+});
