@@ -8,8 +8,9 @@ import {
 } from '../../postgres/guc/settings.ts';
 import { isFormula, parseFormula } from '../../postgres/guc/settings-formula.ts';
 import { INCLUDES } from '../../postgres/guc/settings-text.ts';
+import { isModelledSetting } from '../../sql/script/ignored-settings.ts';
 import { listed, type Path } from '../problem.ts';
-import { invalidValue, isModelledSetting } from '../resolve/settings.ts';
+import { invalidValue } from '../resolve/settings.ts';
 import type { Expansion, Locate } from './expansion.ts';
 
 /** A setting that was not written directly in a `postgresql` section. */
