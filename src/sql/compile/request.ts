@@ -14,7 +14,7 @@ import { catalogSchema } from './tables/catalog.ts';
 import { type Facts, factsSchema } from './tables/facts.ts';
 
 /** Raise this whenever the same request would get a different answer. */
-export const PLAN_FORMAT = 10;
+export const PLAN_FORMAT = 11;
 
 /** The longest schema, data included, and the most tables that it may create. */
 export const MOST_SCHEMA_CHARACTERS = 64 * 1024 * 1024;
