@@ -18,6 +18,9 @@ export interface Problem {
   readonly nearest?: string;
 }
 
+/** Loading a scenario reports at most this many problems. */
+export const MOST_PROBLEMS = 50;
+
 /** Formats a problem with its location, reason and suggestion. */
 export function formatProblem(problem: Problem): string {
   const { file, line, column, keyPath, what, why, nearest } = problem;

@@ -35,7 +35,7 @@ function addKey(spec: TransactionSpec): string[] {
 }
 
 function linesOf(spec: TransactionSpec): string[] {
-  if (spec.kind === 'script') return spec.script.trim().split(/\s*\n\s*/);
+  if (spec.kind === 'script') return spec.script.split('\n').flatMap((line) => line.trim() || []);
   const select = builtin('select', 'accounts');
   if (spec.builtin === 'select-only') return [select];
   const totals = spec.builtin === 'tpcb-like' ? ['tellers', 'branches'] : [];

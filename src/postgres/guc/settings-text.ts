@@ -59,7 +59,7 @@ const EQUALS = /[ \t]*=[ \t]*|[ \t]+(?:to[ \t]+)?|(?=')/iy;
 const QUOTED = /'((?:[^'\\\n]|\\.|''){0,100000})'/y;
 /** An RDS formula may contain spaces; other values without quotes are one word. */
 const UNQUOTED = /(?:\$?\{|[A-Za-z]+\()[^#;\r\n]{0,1000}[})]|[^\s#;'=]+/y;
-const LINE_END = /[ \t]*;?[ \t]*(?:(?:#|--).*)?\r?(?:\n|$)/y;
+const LINE_END = /[ \t]*(?:;[ \t]*)?(?:(?:#|--).*)?\r?(?:\n|$)/y;
 const MOST_ERRORS = 20;
 const OR_TABLE = ', or the header of a table with the columns name and setting';
 

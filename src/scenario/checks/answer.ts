@@ -27,7 +27,7 @@ export interface NamedResult {
   readonly metric: string;
 }
 
-const PLACEHOLDER = /\{\s*([^{}]*?)\s*\}/g;
+const PLACEHOLDER = /\{([^{}]*)\}/g;
 
 export function resolveFigures(context: Context, scope: MetricScope): StatedFigure[] {
   const { findings, file } = context;
@@ -67,7 +67,8 @@ export function resolveConclusion(context: Context, scope: MetricScope): Conclus
   warnWithoutClients(context, 'conclusion', scope);
   const { says } = file.conclusion;
   const path = ['conclusion', 'says'];
-  for (const { 1: name = '', index } of says.matchAll(PLACEHOLDER)) {
+  for (const { 1: inner = '', index } of says.matchAll(PLACEHOLDER)) {
+    const name = inner.trim();
     const parsed = parseExpression(name);
     const isName = parsed.ok && parsed.expression.kind === 'metric';
     if (isName && splitReference(name).variant !== null)
@@ -77,8 +78,9 @@ export function resolveConclusion(context: Context, scope: MetricScope): Conclus
       findings.problem(path, why, { offset: index, what: quoted(`{${name}}`) });
     }
   }
-  if (/[{}]/.test(says.replace(PLACEHOLDER, '')))
-    findings.problem(path, 'has a brace without its partner; complete the placeholder');
+  const offset = says.replace(PLACEHOLDER, (whole) => ' '.repeat(whole.length)).search(/[{}]/);
+  if (offset >= 0)
+    findings.problem(path, 'has a brace without its partner; complete the placeholder', { offset });
 
   const at = ['conclusion', 'expect'];
   const expect = resolveComparisons(context, at, file.conclusion.expect, null);
@@ -100,7 +102,7 @@ export function fillIn({ says }: Conclusion, textOf: (result: NamedResult) => st
 }
 
 function resultNamed(name: string): NamedResult {
-  const { variant, metric } = splitReference(name);
+  const { variant, metric } = splitReference(name.trim());
   return { variant: variant ?? 'base', metric };
 }
 

@@ -57,7 +57,7 @@ export function parseComparison(
 ):
   | { readonly ok: true; readonly comparison: Comparison }
   | { readonly ok: false; readonly error: ExpressionError } {
-  const parser = new Parser(tokenize(text), text.length);
+  const parser = new Parser(text);
   const comparison = parser.comparison(text);
   if (parser.error !== undefined) return { ok: false, error: parser.error };
   return { ok: true, comparison };
@@ -69,7 +69,7 @@ export function parseExpression(
 ):
   | { readonly ok: true; readonly expression: Expression }
   | { readonly ok: false; readonly error: ExpressionError } {
-  const parser = new Parser(tokenize(text), text.length);
+  const parser = new Parser(text);
   const expression = parser.expression();
   return parser.error ? { ok: false, error: parser.error } : { ok: true, expression };
 }
@@ -228,6 +228,8 @@ function tokenize(text: string): Token[] {
   return tokens;
 }
 
+/** This also bounds the depth of a long sum, which every function here walks by recursion. */
+const LONGEST = 1000;
 const DEEPEST = 32;
 const ZERO: Expression = { kind: 'number', value: 0, unit: '', offset: 0 };
 
@@ -239,9 +241,15 @@ class Parser {
   private at = 0;
   private depth = 0;
 
-  constructor(tokens: readonly Token[], end: number) {
-    this.tokens = tokens;
-    this.end = end;
+  constructor(text: string) {
+    const isTooLong = text.length > LONGEST;
+    this.tokens = isTooLong ? [] : tokenize(text);
+    this.end = text.length;
+    if (isTooLong)
+      this.error = {
+        offset: LONGEST,
+        why: 'an expression has at most 1,000 characters; shorten it',
+      };
   }
 
   comparison(text: string): Comparison {

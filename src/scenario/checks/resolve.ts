@@ -6,7 +6,7 @@ import type { Promised } from '../../measure/invariants/watches.ts';
 import type { FaultKind } from '../catalog-types.ts';
 import type { AcceptedCause, Alert, Claim, Hunt, HuntedKind } from '../model.ts';
 import { naturalEntries } from '../natural-order.ts';
-import type { Path } from '../problem.ts';
+import { MOST_PROBLEMS, type Path } from '../problem.ts';
 import type { Context } from '../resolve/context.ts';
 import { FaultTargets, type Named } from '../resolve/targets.ts';
 import type { ScenarioFile } from '../schema/root.ts';
@@ -30,6 +30,8 @@ export function resolveComparisons(
   scope: MetricScope | null,
 ): Comparison[] {
   return (texts ?? []).flatMap((text, i) => {
+    // No more are reported, and a suggestion for each misspelt metric takes long.
+    if (context.findings.problems.length >= MOST_PROBLEMS) return [];
     const at = [...path, i];
     const parsed = parseComparison(text);
     if (parsed.ok) {

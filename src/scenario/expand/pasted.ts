@@ -27,7 +27,7 @@ export interface PastedSetting {
 }
 
 /** These may hold a password, and would be copied to the replay file of a hunt. */
-const SECRET = /conninfo|passphrase|\..*(?:pass|secret|token|key)/;
+const SECRET = /conninfo|passphrase|^[^.]*\..*(?:pass|secret|token|key)/;
 const WAL_SEGMENT_MB = 16;
 
 /** The settings to hand on to `resolve/settings.ts`, which checks them like any others. */

@@ -112,7 +112,9 @@ function kindOf(spec: TransactionSpec | undefined): 'read' | 'write' | null {
   if (spec === undefined) return null;
   if (spec.kind === 'builtin') return spec.builtin === 'select-only' ? 'read' : 'write';
   if (spec.readOnly) return 'read';
-  return /(^|;)\s*(insert|update|delete|merge)\b/im.test(spec.script) ? 'write' : null;
+  return /(^|;)[^\S\r\n\u2028\u2029]*(insert|update|delete|merge)\b/im.test(spec.script)
+    ? 'write'
+    : null;
 }
 
 const noSuchWait: Rule = (name, { postgresVersion }) => {

@@ -15,7 +15,11 @@ import {
 /** Two lines under the diagrams, at 1280 by 720. */
 const LONGEST_CAPTION = 220;
 
-export const sentence = z.string().trim().min(1, 'is empty; write the text to show');
+export const sentence = z
+  .string()
+  .trim()
+  .min(1, 'is empty; write the text to show')
+  .max(10_000, 'has more than 10,000 characters; shorten it');
 
 const choice = section('a choice', {
   text: text.describe('the answer as the student reads it'),

@@ -88,6 +88,9 @@ export function lex(text: string, from: number, kind: CommandKind): Lexed {
 }
 
 function tokenAt(text: string, at: number): Token {
+  // A comment that ends has been skipped, except in a meta command.
+  if (text.startsWith('/*', at) && !text.includes('*/', at + 2))
+    throw new Refusal({ offset: at, text: '/*' }, 'unterminated comment');
   for (const [kind, pattern] of WORDS) {
     const found = match(pattern, text, at);
     if (found !== undefined)
@@ -96,7 +99,6 @@ function tokenAt(text: string, at: number): Token {
   const wrong = { offset: at, text: text[at]! };
   if (wrong.text === "'" || wrong.text === '"')
     throw new Refusal(wrong, 'unterminated quoted string');
-  if (text.startsWith('/*', at)) throw new Refusal(wrong, 'unterminated comment');
   throw new Refusal(wrong, 'is not valid in SQL or in a pgbench expression');
 }
 

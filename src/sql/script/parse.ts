@@ -78,6 +78,7 @@ export function parseCheckedScript(text: string, predefined: Predefined): Parsed
 }
 
 const MOST_PROBLEMS = 10;
+const MOST_COMMANDS = 10_000;
 const QUERIES = ['select', 'insert', 'update', 'delete', 'declare'];
 /** The first words of the statements that are read from tokens, without a parse tree. */
 const SHORT_STATEMENTS = [
@@ -154,7 +155,12 @@ class ScriptParser {
   read(): Program {
     const { text, variables, commands } = this;
     let at = skipBlank(text, 0, 'sql');
-    while (at < text.length && this.problems.length < MOST_PROBLEMS) {
+    for (let read = 0; at < text.length && this.problems.length < MOST_PROBLEMS; read++) {
+      if (read === MOST_COMMANDS) {
+        const why = 'has more than 10,000 commands; use \\repeat, or split it';
+        this.note(new Refusal({ offset: at, text: 'the script' }, why));
+        break;
+      }
       if (text.startsWith('\\;', at)) at += 2;
       else at = this.command(at, text[at] === '\\');
       at = skipBlank(text, at, 'sql');

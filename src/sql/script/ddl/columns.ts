@@ -112,7 +112,7 @@ export function changeType(alteration: Alteration, name: Token, definition: Colu
 function changesValues(from: ResolvedType, to: ResolvedType): boolean {
   if (from.domain !== null && from.domain === to.domain) return false;
   // A column of a domain has no modifier of its own, so its values are not known to fit a limit.
-  const stored = from.domain === null ? from.base : from.base.replace(/\(.*?\)/, '');
+  const stored = from.domain === null ? from.base : from.base.replace(/\([^()]*\)/, '');
   return to.isConstrained || needsRewrite(stored, to.base);
 }
 

@@ -66,7 +66,7 @@ const INDEXED_AS: ReadonlyMap<string, string> = new Map([
 
 function parse(type: string) {
   const modifiers = /\(([\d,\s]+)\)/.exec(type)?.[1]?.split(',').map(Number) ?? [];
-  const words = type.replace(/\(.*?\)/, ' ').replace(/^(pg_catalog|public)\s*\.\s*/, '');
+  const words = type.replace(/\([^()]*\)/, ' ').replace(/^(pg_catalog|public)\s*\.\s*/, '');
   const [base = '', ...dimensions] = words.split('[').map((each) => each.trim());
   const name = base.replace(/\s+/g, ' ').replaceAll('"', '');
   return { name: (ALIASES.get(name) ?? name) + (dimensions.length > 0 ? '[]' : ''), modifiers };

@@ -16,6 +16,8 @@ export interface Expression {
   readonly variable?: number;
   /** The expressions that it is computed from. */
   readonly parts?: readonly Expression[];
+  /** The length of its longest chain of operations; absent if it has none. */
+  readonly height?: number;
   /** The bounds, if the expression is just `random(MIN, MAX)` with constant integers. */
   readonly uniform?: { readonly low: number; readonly high: number };
 }
@@ -37,13 +39,19 @@ const NO_ENVIRONMENT = { variables: [] } as unknown as Environment;
 
 /** Builds an operation over subexpressions, folding it if they are all constant. */
 function combine(parts: readonly Expression[], value: Expression['value']): Expression {
-  if (!parts.every(({ isConstant }) => isConstant)) return { isConstant: false, value, parts };
-  return constantOf(value(NO_ENVIRONMENT));
+  if (parts.every(({ isConstant }) => isConstant)) return constantOf(value(NO_ENVIRONMENT));
+  return { isConstant: false, value, parts, height: heightAbove(parts) };
+}
+
+function heightAbove(parts: readonly Expression[]): number {
+  return 1 + parts.reduce((most, { height = 0 }) => Math.max(most, height), 0);
 }
 
 const COMPARISONS = ['<', '<=', '>', '>=', '=', '<>', '!='];
 const BITWISE = ['|', '#', '&', '<<', '>>'];
 const DEEPEST = 100;
+/** Evaluation recurses once for each operation of a chain such as `:a + :b + :c`. */
+const LONGEST_CHAIN = 1000;
 
 /** Parses expressions from a command's tokens. */
 export class ExpressionParser {
@@ -63,7 +71,7 @@ export class ExpressionParser {
   expression(): Expression {
     if (++this.depth > DEEPEST) this.tokens.refuse(`is nested more than ${DEEPEST} levels deep`);
     let left = this.conjunction();
-    while (this.tokens.skipWords('or')) left = either(left, this.conjunction());
+    while (this.tokens.skipWords('or')) left = this.chained(either(left, this.conjunction()));
     this.depth--;
     return left;
   }
@@ -76,9 +84,14 @@ export class ExpressionParser {
     return operand;
   }
 
+  private chained(expression: Expression): Expression {
+    if ((expression.height ?? 0) <= LONGEST_CHAIN) return expression;
+    return this.tokens.refuse('ends a chain of more than 1,000 operators; split it with \\set');
+  }
+
   private conjunction(): Expression {
     let left = this.negation();
-    while (this.tokens.skipWords('and')) left = both(left, this.negation());
+    while (this.tokens.skipWords('and')) left = this.chained(both(left, this.negation()));
     return left;
   }
 
@@ -132,7 +145,7 @@ export class ExpressionParser {
     let left = part();
     while (this.tokens.isSymbol(...operators)) {
       const operator = this.tokens.take().text as Operator;
-      left = binary(operator, left, part());
+      left = this.chained(binary(operator, left, part()));
     }
     return left;
   }
@@ -278,7 +291,8 @@ function call(what: PgbenchFunction, given: readonly Expression[]): Expression {
     return apply(values, environment.random);
   };
   if (!isRandom) return combine(given, value);
-  if (!bind || !given.every((each) => each.isConstant)) return { isConstant: false, value };
+  if (!bind || !given.every((each) => each.isConstant))
+    return { isConstant: false, value, height: heightAbove(given) };
   const constants = given.map((each) => each.value(NO_ENVIRONMENT));
   if (constants.some((each) => each == null)) return { isConstant: false, value };
   const draw = bind(constants);
