@@ -1,8 +1,12 @@
 /** A client group that names a built-in workload gets what `compare` runs for that workload. */
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { cpuSecondsAt } from '../../src/components/workloads/weight.ts';
+import { applyDesign } from '../../src/components/wiring/apply.ts';
+import { DESIGNS } from '../../src/components/wiring/catalog.ts';
+import { copyOf } from '../../src/components/wiring/values.ts';
+import { cpuSecondsAt, WEIGHTS } from '../../src/components/workloads/weight.ts';
 import { GIB } from '../../src/hardware/sizes.ts';
+import { assumptionsOf } from '../../src/run/assumptions.ts';
 import { formatProblem, loadScenario } from '../../src/run/index.ts';
 import { WORKLOAD_NAMES } from '../../src/scenario/workload-names.ts';
 import { NO_SOURCES } from '../../src/sql/planner/plans.ts';
@@ -16,11 +20,14 @@ workload:
 `;
 const load = (text: string) => loadScenario(text, { plans: () => undefined });
 
-function workloadOf(text: string) {
+function valid(text: string) {
   const loaded = load(text);
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
-  return JSON.parse(JSON.stringify(loaded.runs[0]?.values['workload']));
+  return loaded;
 }
+
+const workloadOf = (text: string) =>
+  JSON.parse(JSON.stringify(valid(text).runs[0].values['workload']));
 
 const APP = 'app: {builtin: web, data: 200GB, rate: 500/s}';
 
@@ -50,6 +57,88 @@ test('reads and writes in separate groups are the transactions of the whole work
   const names = [...Object.keys(clients.reads.run), ...Object.keys(clients.writes.run)];
   expect(names).toEqual(Object.keys(together.app.run));
 });
+
+test.each(WORKLOAD_NAMES)('splitting a group of %s changes no transaction', (workload) => {
+  for (const weight of WEIGHTS) {
+    const first = `a: {builtin: ${workload}, data: 1GB, weight: ${weight}`;
+    const of = (own: string, other?: string) => {
+      const second = other ? `, b: {builtin: ${workload}, ${other}}` : '';
+      const { transactions, variables } = workloadOf(fileWith(`${first}, ${own}}${second}`));
+      return { transactions, variables };
+    };
+    const whole = of('reads: 60%, rate: 100/s');
+    expect(of('reads: 60%, rate: 30/s', 'reads: 60%, rate: 70/s')).toEqual(whole);
+    expect(of('reads: 100%, rate: 60/s', 'reads: 0%, rate: 40/s')).toEqual(whole);
+    expect(of('reads: 100%, count: 6', 'reads: 0%, count: 4')).toEqual(whole);
+  }
+});
+
+test('a rare dashboard beside many writes costs about what a usual one does', () => {
+  const rowsAt = (rate: string) => {
+    const writes = 'w: {builtin: reporting, data: 1GB, weight: heavy, reads: 0%, rate: 900/s}';
+    const reads = `r: {builtin: reporting, reads: 100%, rate: ${rate}}`;
+    return workloadOf(fileWith(`${writes}, ${reads}`)).variables.scored_rows;
+  };
+  expect(rowsAt('1/min') / rowsAt('900/s')).toBeCloseTo(1, 1);
+});
+
+describe('the connection limit', () => {
+  const crowd = (keys: string) => `workload: {clients: {app: {count: 300, ${keys}}}}`;
+  const BUILT_IN = crowd('builtin: lookups, data: 1GB');
+  const limitsOf = (text: string) =>
+    [...valid(text).scenario.servers.values()].map(({ settings }) => settings.max_connections);
+  const SERVICES = DESIGNS.filter(({ hosting }) => !hosting.isSelfManaged);
+
+  test.each([
+    ...SERVICES.map(({ name }) => `design: ${name}`),
+    'servers: {pg1: {}}\nhardware: {db: {instance: db.t4g.micro}}',
+    'servers: {pg1: {storage: {kind: aurora}}}',
+    `servers: {pg1: {}}
+patroni: {bootstrap: {dcs: {postgresql: {parameters: {max_connections: 150}}}}}`,
+  ])('is that of a file without `builtin`: %s', (rest) => {
+    const plain = limitsOf(`${crowd('run: select-only')}\n${rest}`);
+    expect(limitsOf(`${BUILT_IN}\n${rest}`)).toEqual(plain);
+  });
+
+  test('of self-managed servers is raised, with a warning', () => {
+    const { scenario, warnings } = valid(`${BUILT_IN}\nservers: {pg1: {}}`);
+    expect(scenario.servers.get('pg1')?.settings.max_connections).toBe(600);
+    expect(warnings).toMatchObject([{ code: 'assumed-value', what: 'postgresql.max_connections' }]);
+  });
+
+  test.each(['rds', 'aurora', 'cloud-sql', 'azure'])('is not carried to %s', (name) => {
+    const design = SERVICES.find((each) => each.name.startsWith(name))!;
+    const moved = (text: string) => {
+      const values = copyOf(valid(`${text}\nservers: {pg1: {}}`).runs[0].values);
+      applyDesign(values, { design, additions: [] });
+      return limitsOf(JSON.stringify(values));
+    };
+    expect(moved(BUILT_IN)).toEqual(moved(crowd('run: select-only')));
+    expect(moved(`${BUILT_IN}\npostgresql: {max_connections: 600}`)).toContain(600);
+  });
+});
+
+test('every supplied value is an assumption, and no stated one is', () => {
+  const assumedIn = (clients: string) =>
+    assumptionsOf(valid(fileWith(clients)).runs[0]).map(({ key }) => key);
+  const clients = 'app: {builtin: web, data: 1GB, rate: 5k/s}, bi: {builtin: reports, rate: 1/s}';
+  const { rate, run, ...supplied } = workloadOf(fileWith(clients)).clients.app;
+  const keys = [...Object.keys(supplied), 'reads', 'weight'].map((key) => `app.${key}`);
+  const paths = [...keys, 'bi.covers'].map((key) => `workload.clients.${key}`);
+  expect(assumedIn(clients)).toEqual(
+    expect.arrayContaining([...paths, 'postgresql.max_connections']),
+  );
+  const stated = { ...supplied, builtin: 'web', data: '1GB', reads: 0.5, weight: 'typical' };
+  expect(assumedIn(`app: ${JSON.stringify(stated)}`).join()).not.toContain('clients');
+});
+
+test.each(['login_timeout: 30s', 'connect: {hosts: all, connect_timeout: 30s}'])(
+  '%s gets no shorter timeout beside it',
+  (own) => {
+    const { clients } = workloadOf(fileWith(`app: {builtin: web, data: 1GB, count: 1, ${own}}`));
+    expect(clients.app).not.toHaveProperty('connect_timeout');
+  },
+);
 
 test("a distant group has the sessions that Little's law asks for", () => {
   const far = 'builtin: web, reads: 100%, rate: 100/s, zone: b';

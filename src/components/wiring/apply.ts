@@ -1,7 +1,9 @@
 /** Replaces a scenario's topology by a design, and adds parts to it. */
 
 import { COMPONENTS } from '../catalog.ts';
+import { serviceNamed } from '../services/catalog.ts';
 import { type DesignName, RULES } from './catalog.ts';
+import { removeAssumedLimit } from './connection-limit.ts';
 import { moveTo, removeSettings } from './hosting.ts';
 import { removeOwnPrices } from './own-prices.ts';
 import { moveToRegionOf } from './region.ts';
@@ -59,6 +61,7 @@ function replaceTopology(wiring: Wiring, design: Design, equip: typeof moveTo): 
   values['servers'] = primary;
   dropUnusedHosts(wiring);
   removeSettings(values, 'synchronous_standby_names');
+  if (serviceNamed(hosting.kind)?.parameterGroup) removeAssumedLimit(values);
   if (!design.shards) remove(mapAt(values, 'workload'), 'distribute');
   removeOwnPrices(values);
   hosting.prepare?.(wiring);

@@ -1,8 +1,8 @@
 /** Gives a proxy or pooler a spare in another zone, and lets its users move on to that. */
 
-import { findInstance } from '../../hardware/presets/instances.ts';
 import { SECOND } from '../../kernel/time.ts';
 import { parseDuration, writeDuration } from '../../scenario/units.ts';
+import { isInService } from './connection-limit.ts';
 import { entriesAt, mapAt, remove, type Values } from './values.ts';
 import type { Connection, Wiring } from './wiring.ts';
 
@@ -94,14 +94,10 @@ function setDefaults(owner: Values, defaults: Readonly<Values>): void {
 
 /** Raises max_connections by a pool's size, if one such pool fits into it but two barely do. */
 function makeRoom(wiring: Wiring, size: number): void {
-  const { values, present } = wiring;
+  const { values } = wiring;
   const common = mapAt(values, 'postgresql');
   const ofServers = entriesAt(values, 'servers').map(([, each]) => each['postgresql'] as Values);
-  const isSetByService =
-    present.some(({ designs }) => designs?.some(({ hosting }) => !hosting.isSelfManaged)) ||
-    entriesAt(values, 'hardware').some(
-      ([, { instance }]) => findInstance(String(instance))?.service,
-    );
+  const isSetByService = isInService(values);
   for (const settings of [common, ...ofServers]) {
     const usual = settings === common && !isSetByService ? DEFAULT_MAX_CONNECTIONS : Number.NaN;
     const limit = Number(settings?.['max_connections'] ?? usual);

@@ -1,15 +1,19 @@
 /** Replaces `builtin` in client groups by the tables, scripts and sessions that it stands for. */
 
 import { MIB } from '../../hardware/sizes.ts';
-import { entryFor } from '../../scenario/assumptions/stored.ts';
-import type { Expansion, Values } from '../../scenario/expand/expansion.ts';
+import { significant } from '../../kernel/format.ts';
+import type { Expansion } from '../../scenario/expand/expansion.ts';
 import type { Path } from '../../scenario/problem.ts';
+import type { CurveFile } from '../../scenario/schema/load.ts';
 import { OFFERS } from '../endpoints.ts';
+import { parseDesign } from '../wiring/catalog.ts';
+import { isInService } from '../wiring/connection-limit.ts';
 import { CLIENT_TIMEOUTS } from '../wiring/wiring.ts';
 import { WORKLOADS } from './catalog.ts';
 import { roundTripsOf } from './distance.ts';
 import { BUILT_IN_KEYS, type Group, type Groups, readGroups } from './groups.ts';
 import { FEWEST_SESSIONS, MOST_SESSIONS, sessionsOf } from './sessions.ts';
+import { assume, supply } from './supplied.ts';
 import { ownersOf, runOf, workloadValues } from './values.ts';
 import { cpuSecondsAt, type Mix } from './weight.ts';
 
@@ -22,9 +26,9 @@ const BUNCHING = 2;
 const USUAL_CONNECTIONS = 100;
 /** Spare sessions leave this many slots to superusers, monitoring and the HA manager. */
 const RESERVED_CONNECTIONS = 10;
-/** A limit on the whole login would end it before the second host of a list is tried. */
-const { login_timeout: CONNECT_TIMEOUT, ...TCP_TIMEOUTS } = CLIENT_TIMEOUTS;
-const TIMEOUTS = { connect_timeout: CONNECT_TIMEOUT, ...TCP_TIMEOUTS };
+/** With fewer reads, a stated weight would pile the CPU time of all writes onto the few reads. */
+const FEWEST_SCORED_READS = 0.1;
+const MAX_CONNECTIONS = ['postgresql', 'max_connections'];
 
 export function expandWorkloads(expansion: Expansion): void {
   const found = readGroups(expansion);
@@ -34,16 +38,18 @@ export function expandWorkloads(expansion: Expansion): void {
   const mix = mixOf(found);
   const names = new Set<string>();
   const limit = writtenConnections(expansion);
-  const counts = sessionCounts(expansion, found, mix, limit);
+  const isManaged = runsInService(expansion);
+  // A service's limit is known only once its machine is resolved.
+  const room = isManaged && limit === Infinity ? USUAL_CONNECTIONS : limit;
+  const counts = sessionCounts(expansion, found, mix, room);
   for (const group of groups) {
     const isReports = group.builtin === 'reports';
     const reads = group.reads ?? kind.reads;
     const run = isReports ? addReport(expansion, found, group) : runOf(kind, reads);
     if (!isReports) for (const name of Object.keys(run)) names.add(name);
-    const count = counts.get(group);
-    const defaults = { run, count, protocol: 'extended', ...TIMEOUTS, ...connectOf(expansion) };
-    for (const [key, value] of Object.entries(defaults))
-      supply(expansion, group, [...group.path, key], value);
+    supply(expansion, group, [...group.path, 'run'], run);
+    supply(expansion, group, [...group.path, 'count'], counts.get(group), 'client-count');
+    supplyDriver(expansion, group);
   }
   const main = groups.find(({ builtin }) => builtin === workload);
   if (main === undefined) throw new Error('a group has named the workload');
@@ -52,44 +58,80 @@ export function expandWorkloads(expansion: Expansion): void {
   for (const [section, entries] of Object.entries(maps))
     for (const [name, value] of Object.entries(entries))
       supply(expansion, main, ['workload', section, name], value);
-  const slots = Math.min(limit, 2 * sum([...counts.values()]));
-  if (slots > USUAL_CONNECTIONS && connectionsAt(expansion, []).length === 0)
-    supply(expansion, main, ['postgresql', 'max_connections'], slots);
+  if (!isManaged) raiseLimit(expansion, main, sum([...counts.values()]), limit);
   for (const { path } of groups)
     for (const key of BUILT_IN_KEYS) expansion.set([...path, key], undefined);
-  recordAssumptions(expansion, found);
+  recordDefaults(expansion, found, main);
   expansion.options.onBuiltIn?.(workload);
 }
 
-/** Sets a key unless the file has it. Findings about it point to the group's `builtin`. */
-function supply(expansion: Expansion, group: Group, path: Path, value: unknown): void {
-  if (expansion.get(path) !== undefined) return;
-  const origin = expansion.originAt(group.path);
-  expansion.set(path, value);
-  expansion.setOrigin(path, (each) => origin({ ...each, path: [...group.path, 'builtin'] }));
+/** Whether the servers will run in a managed service, once a `design` has replaced them. */
+function runsInService({ value, written }: Expansion): boolean {
+  const given = String(value['design']);
+  const parsed = parseDesign(given.startsWith('+') ? String(written['design']) : given);
+  return parsed.ok && parsed.design ? !parsed.design.hosting.isSelfManaged : isInService(value);
 }
 
-/** Lets clients find the primary of one cluster, unless a design or a proxy routes them. */
-function connectOf(expansion: Expansion): Values {
+/** Gives self-managed servers room for the sessions, up to the `limit` that one of them has. */
+function raiseLimit(expansion: Expansion, main: Group, sessions: number, limit: number): void {
+  const slots = Math.min(limit, 2 * sessions);
+  if (slots <= USUAL_CONNECTIONS || connectionsAt(expansion, []).length > 0) return;
+  supply(expansion, main, MAX_CONNECTIONS, slots, 'connection-limit');
+  if (limit < Infinity || sessions <= USUAL_CONNECTIONS - RESERVED_CONNECTIONS) return;
+  const why =
+    `is assumed to be ${slots}, because the default of ${USUAL_CONNECTIONS} has too little room ` +
+    `for ${sessions} sessions; set it to the value of your servers`;
+  expansion.warning('assumed-value', MAX_CONNECTIONS, why, { what: MAX_CONNECTIONS.join('.') });
+}
+
+/** Supplies the protocol, the timeouts and the hosts, unless the group or its `connect` has them. */
+function supplyDriver(expansion: Expansion, group: Group): void {
+  const at = (...keys: string[]): Path => [...group.path, ...keys];
+  const isStated = (key: string): boolean =>
+    (expansion.get(at(key)) ?? expansion.get(at('connect', key))) !== undefined;
+  supply(expansion, group, at('protocol'), 'extended', 'protocol');
+  for (const [key, value] of Object.entries(CLIENT_TIMEOUTS)) {
+    // A limit on the whole login would end it before the second host of a list is tried.
+    const used = key === 'login_timeout' ? 'connect_timeout' : key;
+    if (!isStated(key) && !isStated(used))
+      supply(expansion, group, at(used), value, 'client-timeouts');
+  }
+  const hosts = { hosts: 'all', target_session_attrs: 'read-write' };
+  if (needsHostList(expansion)) supply(expansion, group, at('connect'), hosts, 'host-list');
+}
+
+/** Whether clients must find the primary of one cluster, since no design or proxy routes them. */
+function needsHostList(expansion: Expansion): boolean {
   const { value } = expansion;
   const isRouted = OFFERS.some(({ section, defaultName }) => defaultName && section in value);
   const servers = expansion.entries(['servers']);
   const primaries = servers.filter(([name]) => !expansion.get(['servers', name, 'standby_of']));
-  if (isRouted || 'design' in value || primaries.length !== 1 || servers.length === 1) return {};
-  return { connect: { hosts: 'all', target_session_attrs: 'read-write' } };
+  return !isRouted && !('design' in value) && primaries.length === 1 && servers.length > 1;
 }
 
-/** Several groups get the usual weight of each transaction, however they divide the reads. */
+/** Returns the mix of all groups together, which does not depend on how they divide the load. */
 function mixOf({ groups, workload, weight = 'typical' }: Groups): Mix {
+  const kind = WORKLOADS[workload];
   const own = groups.filter(({ builtin }) => builtin === workload);
-  const reads = (own.length === 1 ? own[0]?.reads : undefined) ?? WORKLOADS[workload].reads;
+  const loadOf = (group: Group): number =>
+    peakOf(group) ?? highest(group.count ?? 1) / kind.longestSeconds;
+  const ofReads = sum(own.map((group) => loadOf(group) * (group.reads ?? kind.reads)));
+  const total = sum(own.map(loadOf));
+  const share = total > 0 ? significant(ofReads / total, 12) : kind.reads;
+  const isScored = kind.score?.isForReads && share > 0;
+  const reads = isScored ? Math.max(FEWEST_SCORED_READS, share) : share;
   return { workload, reads, cpuSeconds: cpuSecondsAt({ workload, reads }, weight) };
 }
 
 /** Returns the highest rate of a group; null if it has no `rate`. */
 function peakOf({ rate }: Group): number | null {
-  if (typeof rate !== 'object') return rate ?? null;
-  return Math.max(0, ...Object.values({ ...rate.ramp, ...rate.steps, ...rate.daily }));
+  return rate === undefined ? null : highest(rate);
+}
+
+function highest(value: number | CurveFile): number {
+  if (typeof value === 'number') return value;
+  const points = Object.values({ ...value.ramp, ...value.steps, ...value.daily });
+  return points.reduce((most, each) => Math.max(most, each), 0);
 }
 
 /** Returns the values of max_connections that the file, or a server at `path`, has written. */
@@ -164,15 +206,18 @@ function addReport(expansion: Expansion, { workload, dataBytes }: Groups, group:
   return name;
 }
 
-/** The first of these also selects the CPU costs with which `compare` runs the workload. */
-function recordAssumptions(expansion: Expansion, { workload, workingSet }: Groups): void {
-  const written = expansion.get(['assumptions']) ?? [];
-  if (!Array.isArray(written)) return;
-  const { value } = expansion;
-  const active = `workload.variables.${WORKLOADS[workload].activeVariable}`;
-  const added = [
-    entryFor(value, 'typical-application', 'workload.transactions', 'default'),
-    ...(workingSet === undefined ? [entryFor(value, 'working-set', active, 'default')] : []),
-  ];
-  expansion.set(['assumptions'], [...written, ...added]);
+/** Records the workload itself, and each key of `builtin` that has its default. */
+function recordDefaults(expansion: Expansion, found: Groups, main: Group): void {
+  // This entry also selects the CPU costs with which `compare` runs the workload.
+  assume(expansion, 'typical-application', ['workload', 'transactions']);
+  const { activeVariable } = WORKLOADS[found.workload];
+  if (found.workingSet === undefined)
+    assume(expansion, 'working-set', ['workload', 'variables', activeVariable]);
+  if (found.weight === undefined) assume(expansion, 'usual-weight', [...main.path, 'weight']);
+  for (const group of found.groups) {
+    const isReports = group.builtin === 'reports';
+    const key = isReports ? 'covers' : 'reads';
+    if (group[key] === undefined)
+      assume(expansion, isReports ? 'report-size' : 'usual-reads', [...group.path, key]);
+  }
 }

@@ -3,13 +3,17 @@ import { z } from 'zod';
 import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { findingsOf } from '../../scenario/schema/issues.ts';
-import { rateOrCurve } from '../../scenario/schema/load.ts';
+import { countOrCurve, rateOrCurve } from '../../scenario/schema/load.ts';
 import { builtInKeys } from '../../scenario/schema/workload.ts';
 import type { WorkloadName } from './catalog.ts';
 import type { Weight } from './workload.ts';
 
 const CLIENTS = ['workload', 'clients'];
-const keys = z.object({ ...builtInKeys, rate: rateOrCurve.optional() });
+const keys = z.object({
+  ...builtInKeys,
+  rate: rateOrCurve.optional(),
+  count: countOrCurve.optional(),
+});
 
 export const BUILT_IN_KEYS = Object.keys(builtInKeys);
 

@@ -1,6 +1,7 @@
 /** The kinds of value that pgherd supplies in place of the user, and the sentence for each. */
 
 import { BACKUP_KINDS } from './kinds/backups.ts';
+import { BUILT_IN_KINDS } from './kinds/built-in.ts';
 import { CLIENT_KINDS } from './kinds/clients.ts';
 import { CONTAINER_KINDS } from './kinds/containers.ts';
 import { DETAIL_KINDS } from './kinds/details.ts';
@@ -39,6 +40,7 @@ export const ASSUMPTION_KINDS = {
   ...KUBERNETES_KINDS,
   ...RECOVERY_KINDS,
   ...DETAIL_KINDS,
+  ...BUILT_IN_KINDS,
 } as const;
 
 export type AssumptionCode = keyof typeof ASSUMPTION_KINDS;

@@ -10,7 +10,7 @@ export const CLIENT_KINDS = {
   ),
   'client-timeouts': kind(
     FAILOVER,
-    'A design gave a client group its timeouts.',
+    'A design or a built-in workload gave a client group its timeouts.',
     'The application is assumed to set $.',
     (each) => `${step(-1)(each)} = ${each.value}`,
   ),

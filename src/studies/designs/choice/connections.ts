@@ -1,6 +1,7 @@
 /** Decides how many of an application's connections a design accepts, and makes room for them. */
 
 import { serviceOf } from '../../../components/services/lookup.ts';
+import { removeAssumedLimit } from '../../../components/wiring/connection-limit.ts';
 import { removeSettings } from '../../../components/wiring/hosting.ts';
 import type { Values } from '../../../components/wiring/values.ts';
 import { mapAt } from '../../../components/wiring/values.ts';
@@ -105,6 +106,7 @@ export function workerConnectionSeconds({ busiest, scenario, machine }: Appraisa
 export function allowConnections(values: Values, basis: Basis, connections: number): void {
   const least = basis.isBuiltIn ? DEFAULT_SLOTS : basis.current.primary.settings.max_connections;
   const slots = Math.min(MOST_CONNECTIONS, connections + RESERVED);
+  removeAssumedLimit(values);
   removeSettings(values, 'max_connections');
   mapAt(values, 'postgresql')['max_connections'] = Math.max(least, slots);
 }
