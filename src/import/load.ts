@@ -3,7 +3,7 @@
 import { counted, formatRoughSeconds, significant } from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import { placeholderScale } from '../scenario/assumptions/placeholder-scale.ts';
-import { parseSize } from '../scenario/units.ts';
+import { parseSize, writeRate } from '../scenario/units.ts';
 import type { Draft } from './draft.ts';
 import { type GivenHardware, measuredHardware } from './hardware.ts';
 import { heldOutValues, measuredValues } from './measured.ts';
@@ -259,7 +259,7 @@ function setClients(inputs: LoadInputs, load: ServerLoad, notes: Notes): Pace {
   const origin = seconds === null ? 'guessed' : `the mean over ${formatRoughSeconds(seconds)}`;
   draft.set(
     [...app, 'rate'],
-    rate < 0.01 ? `${Math.max(0.01, short(rate * 86_400))}/d` : `${rate}/s`,
+    rate < 0.01 ? writeRate(Math.max(0.01, short(rate * 86_400)), 'd') : writeRate(rate),
     origin + notePeak(activity, notes),
   );
   if (activity !== null) setReconnects(draft, app, activity, total, notes);

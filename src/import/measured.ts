@@ -6,7 +6,7 @@ import { measurementsOf } from '../scenario/resolve/measured.ts';
 import { measured as measuredSchema } from '../scenario/schema/measured.ts';
 import { writeRoughDuration, writeShare } from '../scenario/units.ts';
 import { skipBlank } from '../sql/parse/psql-scan.ts';
-import { rateText } from '../studies/baseline/load.ts';
+import { LEAST_RATE } from '../studies/baseline/load.ts';
 import type { DraftMap } from './draft.ts';
 import type { Activity, StatementCounters } from './workload.ts';
 
@@ -146,7 +146,7 @@ function present(values: DraftMap): DraftMap {
 }
 
 function rate(perSecond: number): string {
-  return rateText(significant(Math.min(perSecond, 1e7), DIGITS));
+  return `${perSecond && significant(Math.min(Math.max(LEAST_RATE, perSecond), 1e7), DIGITS)}/s`;
 }
 
 function share(fraction: number): string {

@@ -4,7 +4,12 @@ import type { Declared } from './uncertainty/gaps.ts';
 
 /** The kinds of warning that say that something is left out. Each must declare its gap. */
 export type OmissionCode =
-  'ignored-key' | 'approximated-sql' | 'model-limit' | 'unreachable-rate' | 'outside-run';
+  | 'ignored-key'
+  | 'approximated-sql'
+  | 'model-limit'
+  | 'unreachable-rate'
+  | 'outside-run'
+  | 'ambiguous-rate';
 
 /** The kinds of warning that loading a scenario gives. See docs/reference/warnings.md. */
 export type ScenarioWarningCode =

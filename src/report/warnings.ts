@@ -22,6 +22,7 @@ const MISTAKES: readonly Code[] = [
   'unmeasured-metric',
   'outside-run',
   'unreachable-rate',
+  'ambiguous-rate',
   'pinned-endpoint',
   'set-conflict',
   'not-sold',

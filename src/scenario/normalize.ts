@@ -3,19 +3,24 @@ import { type ScenarioDocument, valueAt } from './document/document.ts';
 import { Expansion, type Locate, type Unsimulated, type Values } from './expand/expansion.ts';
 import { inlineFiles } from './expand/files.ts';
 import { recordFileOrder } from './file-order.ts';
+import { ambiguousRates } from './lint/ambiguous-rates.ts';
 import { gapsOf, withoutClosedGaps } from './lint/gaps.ts';
 import { lint } from './lint/lint.ts';
 import { withoutMinorGuesses } from './lint/minor-guesses.ts';
 import { unseenWrites } from './lint/unseen-writes.ts';
 import { migrateValues } from './migration/values.ts';
 import type { Scenario } from './model.ts';
-import { type Finding, locateWarning, type Problem, type ScenarioWarning } from './problem.ts';
+import {
+  type Finding,
+  locateWarning,
+  MOST_PROBLEMS,
+  type Problem,
+  type ScenarioWarning,
+} from './problem.ts';
 import { contextOf, type PipelineOptions } from './resolve/context.ts';
 import { resolveScenario } from './resolve/scenario.ts';
 import { findingsOf } from './schema/issues.ts';
 import { type Vocabulary, vocabularyOf } from './schema/vocabulary.ts';
-
-const MOST_PROBLEMS = 50;
 
 /** One document resolved into a scenario, ignoring its variants. */
 export type Normalized =
@@ -55,7 +60,11 @@ export function normalize(document: ScenarioDocument, options: PipelineOptions):
   const resolved = resolveScenario(context);
   const { problems, warnings } = context.findings;
   if (problems.length > 0) return failed(expansion, problems, known);
-  const linted = [...warnings, ...lint(resolved, parsed.data, catalog)];
+  const linted = [
+    ...warnings,
+    ...lint(resolved, parsed.data, catalog),
+    ...ambiguousRates(resolved, values),
+  ];
   const found = withoutClosedGaps([...linted, ...unseenWrites(resolved, linted)], resolved);
   const all = [
     ...expansion.warnings,

@@ -259,6 +259,16 @@ export function parseRate(raw: string | number): Parsed<number> {
   return count.ok ? { ok: true, value: count.value / per } : count;
 }
 
+/** Returns the number of a rate whose point could separate thousands, as in `1.000/s`; else null. */
+export function doubtfulPoint(rate: string): string | null {
+  return /^\s*([1-9]\d{0,2}\.\d{3})(?![\d.eE]| ?[kKMB])/.exec(rate)?.[1] ?? null;
+}
+
+/** Writes a rate for `parseRate`. Three decimals get a fourth, so that they are not thousands. */
+export function writeRate(amount: number, unit = 's'): string {
+  return `${amount}${doubtfulPoint(String(amount)) === null ? '' : '0'}/${unit}`;
+}
+
 function rateHint(raw: string | number): { nearest?: string } {
   return typeof raw === 'number' && raw > 0 ? { nearest: `${raw}/s` } : {};
 }

@@ -15,6 +15,7 @@ import type { Claim, Scenario } from './model.ts';
 import { type Normalized, normalize } from './normalize.ts';
 import {
   type Finding,
+  MOST_PROBLEMS,
   type Path,
   type Problem,
   problemText,
@@ -367,8 +368,6 @@ function inVariant(name: string, problems: readonly Problem[]): MadeRun {
   const labelled = problems.map((each) => ({ ...each, why: `${each.why} (in ${name})` }));
   return { ok: false, problems: labelled };
 }
-
-const MOST_PROBLEMS = 50;
 
 /** Removes duplicate problems, which several sweep points may report. */
 export function unique(problems: readonly Problem[]): Problem[] {

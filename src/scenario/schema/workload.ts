@@ -419,7 +419,8 @@ export const builtInKeys = {
     word('web', 'lookups', 'ingest', 'reporting', 'shop', 'reports'),
     'run a [built-in workload](design-sizing.md#kinds-of-workload), which supplies the tables, ' +
       'the transactions, and defaults for `count`, `protocol`, `connect` and the timeouts. ' +
-      'Unless you set `max_connections`, it is raised to twice the sessions of these groups. ' +
+      'Each is listed as an [assumption](assumptions.md). A managed service keeps its ' +
+      '`max_connections`; elsewhere, unless you set it, it is raised to twice the sessions. ' +
       'All groups share one workload and its data; `reports` runs long ' +
       'aggregates on those data',
   ),
@@ -465,7 +466,8 @@ export const clients = section('a client group', {
     rateOrCurve,
     'open loop: transactions arrive at this total rate, a constant or a curve over time, however ' +
       'slow the server is. Without it, each session starts its next transaction when the last ' +
-      'one ends',
+      'one ends. `2000qps` for transactions of several statements and `1.000/s` are ambiguous: ' +
+      'they count as 2000 transactions and as one, and leave a [gap](verdicts.md#gaps)',
   ),
   think: optional(law, 'closed loop: the pause between the transactions of a session; default 0s'),
   every: optional(

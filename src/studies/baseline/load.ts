@@ -2,14 +2,14 @@
 
 import { significant } from '../../kernel/format.ts';
 import { clockText } from '../../scenario/offered-load.ts';
-import { writeDuration } from '../../scenario/units.ts';
+import { writeDuration, writeRate } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import { type Curve, DAY } from '../../workload/load-curve.ts';
 import type { Changes } from '../simulator.ts';
 
 /** Just above the lowest constant `rate` that a scenario may have, per second. */
-const LEAST_RATE = 0.011 / 86_400;
+export const LEAST_RATE = 0.011 / 86_400;
 
 /**
  * Returns the changes that multiply the offered load by `factor`, which must be above 0.
@@ -60,5 +60,5 @@ function curveValue(curve: Curve, write: (value: number) => string | number): ob
 
 /** Writes a rate in the scenario language. */
 export function rateText(perSecond: number): string {
-  return `${perSecond && significant(Math.max(LEAST_RATE, perSecond), 12)}/s`;
+  return writeRate(perSecond && significant(Math.max(LEAST_RATE, perSecond), 12));
 }
