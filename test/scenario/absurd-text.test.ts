@@ -1,6 +1,7 @@
 /** Text of an absurd size is refused at its place. A stall would end in the runner's timeout. */
 import { expect, test } from 'vitest';
 import { formatProblem, loadScenario } from '../../src/run/index.ts';
+import { lexStatement } from '../../src/sql/compile/lex.ts';
 
 const SELECT = '\nSELECT abalance FROM pgbench_accounts WHERE aid = 1;';
 
@@ -46,4 +47,8 @@ test('text within the limits is accepted', () => {
 test('an unclosed brace is reported at its own column', () => {
   const columnOf = (text: string) => Number(problemsOf(says(text))[0]?.split(':')[2]);
   expect(columnOf('{base.errors} and {') - columnOf('{ and')).toBe('{base.errors} and '.length);
+});
+
+test('a comment without an end is refused in SQL for the planner too', () => {
+  expect(() => lexStatement(`SELECT ${'/* '.repeat(200_000)}`, 0)).toThrow();
 });

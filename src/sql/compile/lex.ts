@@ -2,7 +2,13 @@
  * A permissive lexer for statements that Postgres plans (scan.l). Only names, quotes, variables and
  * the end of the statement matter here; Postgres reports any syntax errors.
  */
-import { type Lexed, skipBlank, type Token, type TokenKind } from '../script/lexer.ts';
+import {
+  type Lexed,
+  refuseOpenComment,
+  skipBlank,
+  type Token,
+  type TokenKind,
+} from '../script/lexer.ts';
 import { Refusal } from '../script/problem.ts';
 
 const WORDS: readonly (readonly [TokenKind, RegExp])[] = [
@@ -32,6 +38,7 @@ export function lexStatement(text: string, from: number): Lexed {
 }
 
 function tokenAt(text: string, offset: number): Token {
+  refuseOpenComment(text, offset);
   for (const [kind, pattern] of WORDS) {
     pattern.lastIndex = offset;
     const found = pattern.exec(text)?.[0];
@@ -39,7 +46,7 @@ function tokenAt(text: string, offset: number): Token {
     if (kind === 'text' && found.endsWith('$')) return dollarQuoted(text, found, offset);
     return { kind, text: found, value: meaningOf(kind, found), offset };
   }
-  throw new Refusal({ offset, text: text[offset]! }, 'unterminated quoted string or comment');
+  throw new Refusal({ offset, text: text[offset]! }, 'unterminated quoted string');
 }
 
 function meaningOf(kind: TokenKind, text: string): string {

@@ -40,6 +40,13 @@ export function objectsIn(tree: unknown): Record<string, unknown>[] {
   return found;
 }
 
+/** Whether objects are nested more than `levels` deep. A node and its fields are two levels. */
+export function isDeeperThan(tree: unknown, levels: number): boolean {
+  if (typeof tree !== 'object' || tree === null) return false;
+  const below = Array.isArray(tree) ? levels : levels - 1;
+  return below < 0 || Object.values(tree).some((each) => isDeeperThan(each, below));
+}
+
 /** Lists the nodes of one type anywhere in a tree. */
 export function findNodes<K extends NodeKind>(tree: unknown, kind: K): NodeOf<K>[] {
   return objectsIn(tree).flatMap((each) => (kind in each ? [each[kind] as NodeOf<K>] : []));

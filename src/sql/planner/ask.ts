@@ -13,7 +13,7 @@ import {
 } from '../compile/request.ts';
 import { withoutFiles } from '../compile/tables/catalog.ts';
 import { quoted } from '../compile/tables/statistics.ts';
-import { loadParser } from '../parse/parser.ts';
+import { isDeeperThan, loadParser } from '../parse/parser.ts';
 import { parseStatement } from '../parse/statement.ts';
 import { parseDdl } from './ddl-trees.ts';
 import { fillStatistics } from './fill-statistics.ts';
@@ -29,6 +29,14 @@ import { type LoadedSchema, loadSchema } from './schema/load.ts';
 import { warnOfTables } from './schema/table-warnings.ts';
 import { ServerStopped } from './server-stopped.ts';
 import { PlanningSession } from './session.ts';
+
+/** The trees of statements are read by recursion, which would overflow the stack. */
+const DEEPEST = 500;
+const TOO_DEEP = {
+  message: `this statement is nested more than ${DEEPEST} levels deep`,
+  detail: null,
+  hint: 'Each operator of a long sum counts as a level. Simplify the statement.',
+};
 
 export async function ask(server: PlanningServer, request: PlanRequest): Promise<Planned> {
   await loadParser();
@@ -69,6 +77,10 @@ async function answer(session: PlanningSession, given: PlanRequest): Promise<Pla
   const parsed = request.statements.map(({ sql }) => parseStatement(sql));
   for (const [index, syntax] of parsed.entries()) {
     session.position = { at: { kind: 'statement', index }, offset: -1 };
+    if (isDeeperThan(syntax.node, 2 * DEEPEST)) {
+      session.error(session.position.at, -1, TOO_DEEP);
+      continue;
+    }
     const plans = await planWithRoutines(planner, index, syntax);
     if (plans !== null)
       statements.push({ ...plans, custom: [...plans.custom], clauses: syntax.clauses });

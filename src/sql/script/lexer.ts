@@ -87,10 +87,14 @@ export function lex(text: string, from: number, kind: CommandKind): Lexed {
   return { tokens, end: at + consumed };
 }
 
-function tokenAt(text: string, at: number): Token {
-  // A comment that ends has been skipped, except in a meta command.
+/** Refuses a comment that begins at `at` and has no end, before it is read as two operators. */
+export function refuseOpenComment(text: string, at: number): void {
   if (text.startsWith('/*', at) && !text.includes('*/', at + 2))
     throw new Refusal({ offset: at, text: '/*' }, 'unterminated comment');
+}
+
+function tokenAt(text: string, at: number): Token {
+  refuseOpenComment(text, at);
   for (const [kind, pattern] of WORDS) {
     const found = match(pattern, text, at);
     if (found !== undefined)

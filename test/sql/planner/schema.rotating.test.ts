@@ -336,3 +336,8 @@ test('a failing statement is skipped only if it defines nothing', async () => {
   expect(warningsOf(answer)).toMatch(/a data statement: is skipped.*absent/);
   expect(await errorsOf('CREATE TABLE a (); SELECT x INTO b FROM a;')).toHaveLength(1);
 });
+
+test('a statement that Postgres could plan is refused if it is too deep to read', async () => {
+  const sql = [490, 3000].map((terms) => `SELECT 1${' + 1'.repeat(terms)}`);
+  expect(await errorsOf('', { sql })).toEqual([expect.stringMatching(/^#1 .*500 levels/)]);
+});
