@@ -259,7 +259,7 @@ export function parseRate(raw: string | number): Parsed<number> {
   return count.ok ? { ok: true, value: count.value / per } : count;
 }
 
-/** Returns the number of a rate whose point could separate thousands, as in `1.000/s`; else null. */
+/** Returns the number of a rate such as `1.000/s`, whose point may group thousands; else null. */
 export function doubtfulPoint(rate: string): string | null {
   return /^\s*([1-9]\d{0,2}\.\d{3})(?![\d.eE]| ?[kKMB])/.exec(rate)?.[1] ?? null;
 }

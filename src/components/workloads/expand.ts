@@ -84,7 +84,7 @@ function raiseLimit(expansion: Expansion, main: Group, sessions: number, limit: 
   expansion.warning('assumed-value', MAX_CONNECTIONS, why, { what: MAX_CONNECTIONS.join('.') });
 }
 
-/** Supplies the protocol, the timeouts and the hosts, unless the group or its `connect` has them. */
+/** Supplies the protocol, the timeouts and the hosts, unless the group states them. */
 function supplyDriver(expansion: Expansion, group: Group): void {
   const at = (...keys: string[]): Path => [...group.path, ...keys];
   const isStated = (key: string): boolean =>
