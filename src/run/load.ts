@@ -120,7 +120,7 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
       ...unused[i]!,
       ...metricWarnings(run, runs.runs),
       ...(i === 0 ? answerWarnings(runs.runs, pipeline) : []),
-      ...(i === 0 ? unknownAcceptedGaps(runs.runs) : []),
+      ...(i === 0 ? unknownAcceptedGaps(runs.runs, base.warnings) : []),
     ]),
   );
   const warnings = inTextOrder([...base.warnings, ...first!.warnings]);

@@ -4,6 +4,7 @@ import {
   findSetting,
   isSettable,
   POSTGRES_VERSIONS,
+  REMOVED_SETTINGS,
   settingNames,
 } from '../../src/postgres/guc/settings.ts';
 import { loadScenario } from '../../src/run/load.ts';
@@ -14,6 +15,7 @@ test('the table lists every setting of every version', () => {
   const names = POSTGRES_VERSIONS.flatMap((version) =>
     settingNames(version).filter((name) => isSettable(findSetting(name, version))),
   );
+  names.push(...REMOVED_SETTINGS);
   expect(names.filter((name) => !POSTGRES_SETTINGS.has(name.toLowerCase()))).toEqual([]);
 });
 
@@ -49,6 +51,8 @@ test.each([
 test('an unknown setting is a gap, except as a variable of a session', () => {
   expect(kindsOf({ postgresql: { 'invented.knob': 1 } })).toHaveLength(1);
   expect(kindsOf({ postgresql: { version: 25, invented_knob: 1 } })).toHaveLength(1);
+  const shown = 'name,setting\nwork_mem,4MB\ninvented_knob,1\n';
+  expect(kindsOf({ postgresql: shown })).toHaveLength(1);
   expect(kindsOf({ sql: 'SET invented.knob = 1;' })).toEqual([]);
 });
 

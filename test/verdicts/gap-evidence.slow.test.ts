@@ -108,7 +108,7 @@ test('a limit on the rate of connections matters only to clients that could exce
 });
 
 test('an entry of accept_gaps that names nothing gets a warning', () => {
-  const variants = { logged: { set: { 'postgresql.log_duration': true } } };
+  const variants = { logged: { set: { postgresql: { log_duration: true } } } };
   const warningsOf = (...accept_gaps) =>
     loaded({ postgresql: { exit_on_error: true }, variants, accept_gaps }).warnings.filter(
       ({ code }) => code === 'likely-mistake',

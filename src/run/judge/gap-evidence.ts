@@ -15,8 +15,7 @@ export interface Witness {
   readonly isOfFailures?: boolean;
 }
 
-/** The statements of tpcb-like, the longest of pgbench's built-in transactions. */
-const BUILT_IN_STATEMENTS = 7;
+const BUILT_IN_STATEMENTS = { 'tpcb-like': 7, 'simple-update': 5, 'select-only': 1 } as const;
 /** Allows for the busiest second, since only the mean rate of transactions is known. */
 const PEAK_TO_MEAN = 3;
 
@@ -87,8 +86,10 @@ function withQueueing({ factor, ...gap }: Gap, witness: Witness): Gap {
 function statementRateOf({ scenario, metrics }: Witness): number {
   const scripts = inspectScripts(scenario);
   const lengthOf = (transaction: string): number => {
+    const spec = scenario.workload.transactions.get(transaction);
+    if (spec?.kind === 'builtin') return BUILT_IN_STATEMENTS[spec.builtin];
     const parsed = scripts.get(transaction);
-    if (!parsed?.ok) return BUILT_IN_STATEMENTS;
+    if (!parsed?.ok) return Infinity;
     const { commands } = parsed.program;
     const hasLoop = commands.some((each, at) => each.kind === 'jump' && each.to <= at);
     return hasLoop ? Infinity : commands.filter(({ kind }) => kind === 'statement').length;

@@ -1,4 +1,5 @@
 /** Decides which pasted settings apply, and warns of the others in groups. */
+
 import {
   findSetting,
   isSettable,
@@ -8,7 +9,8 @@ import {
 } from '../../postgres/guc/settings.ts';
 import { isFormula, parseFormula } from '../../postgres/guc/settings-formula.ts';
 import { INCLUDES } from '../../postgres/guc/settings-text.ts';
-import { isModelledSetting } from '../../sql/script/ignored-settings.ts';
+import { effectOfSetting } from '../../sql/script/ignored-settings.ts';
+import { declaring } from '../../unmodelled/effects.ts';
 import { listed, type Path } from '../problem.ts';
 import { invalidValue } from '../resolve/settings.ts';
 import type { Expansion, Locate } from './expansion.ts';
@@ -53,7 +55,14 @@ export function usableSettings(
     if (fact === undefined && name.includes('.')) return [{ ...setting, value: String(value) }];
     if (fact === undefined || !isSettable(fact)) {
       if (source === 'conf' && (fact || !isOfAnotherVersion(name))) return [setting];
-      unknown.push(setting);
+      // The real server may be of another version, which has the setting.
+      const effect = fact ? null : effectOfSetting(name, String(value));
+      if (effect === null || effect.gap === 'none') unknown.push(setting);
+      else {
+        const why = `is ignored, since PostgreSQL ${version} lacks it; check \`version\``;
+        const finding = { path, why, atKey: true, ...declaring(effect) };
+        expansion.warnAt(locate, { code: 'ignored-key', ...finding });
+      }
       return [];
     }
     const text = String(value);
@@ -66,7 +75,7 @@ export function usableSettings(
         ...finding,
         code: 'ignored-key',
         // The real server has some value, which may not be the default.
-        gap: isModelledSetting(name) ? 'anything' : 'none',
+        ...declaring(effectOfSetting(name)),
         why: `is ignored: ${finding.why}`,
       });
     return [];

@@ -2,7 +2,7 @@
 import { gapName, isAccepted } from '../../measure/uncertainty/gaps.ts';
 import type { Warning } from '../../measure/warnings.ts';
 import { isMap } from '../expand/expansion.ts';
-import type { WarningFinding } from '../problem.ts';
+import type { ScenarioWarning, WarningFinding } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { Run } from '../variants.ts';
 import { gapsOf } from './gaps.ts';
@@ -23,12 +23,15 @@ const CODES: readonly Warning['code'][] = [
 const SUBJECTS: readonly string[] = ['overload', 'start.steady', 'fast.growth', 'fast.vacuum'];
 
 /** Warns of each entry of the first run that names no gap, warning or key of any run. */
-export function unknownAcceptedGaps(runs: readonly Run[]): WarningFinding[] {
+export function unknownAcceptedGaps(
+  runs: readonly Run[],
+  ofBase: readonly ScenarioWarning[],
+): WarningFinding[] {
   const { acceptedGaps } = runs[0]!.scenario;
   if (acceptedGaps.length === 0) return [];
   const ofRuns = runs.flatMap(({ scenario, warnings, values }) => [
-    ...gapsOf({ ...scenario, acceptedGaps: [] }, warnings, values).map(({ subject }) => subject),
-    ...warnings.map(({ what }) => gapName(what)),
+    ...gapsOf({ ...scenario, acceptedGaps: [] }, [], values).map(({ subject }) => subject),
+    ...[...ofBase, ...warnings].map(({ what }) => gapName(what)),
     ...scenario.servers.keys().map((name) => `servers.${name}`),
   ]);
   const known = [...new Set([...ofRuns, ...CODES, ...SUBJECTS])];
