@@ -24,6 +24,13 @@ function effectOfOwnHba(lines: unknown): Effect {
   return effectOfHba(lines === undefined ? lines : [around[0], lines ?? [], around[1]].flat());
 }
 
+/** A volume can fill once a run's WAL takes half of it, since it was not empty at the start. */
+function effectOfVolume(volume: unknown): Effect {
+  const size = /"(?:size|storage)":"([\d.]+)([MGT])i?"/.exec(JSON.stringify(volume ?? null));
+  const bytes = size ? Number(size[1]) * 1000 ** ('MGT'.indexOf(size[2]!) + 2) : 0;
+  return gapWhen('anything', 'walBytes', bytes / 2 || 0);
+}
+
 export const CLOUDNATIVE_PG_KEYS = new KeyTable(OF_MANAGER, [
   [NAME, 'description inheritedMetadata'],
   [LOGGING, 'monitoring logLevel'],
@@ -64,7 +71,8 @@ export const CLOUDNATIVE_PG_KEYS = new KeyTable(OF_MANAGER, [
     whenMatching(/"limits"/, { gap: 'work' }, harmless('requests set no limit on a pod')),
     'resources',
   ],
-  [whenOn({ gap: 'space' }), 'storage walStorage tablespaces'],
+  [whenOn({ gap: 'space' }), 'tablespaces'],
+  [effectOfVolume, 'storage walStorage'],
   [
     whenOn({ gap: 'anything' }),
     `minSyncReplicas maxSyncReplicas postgresql.synchronous.maxStandbyNamesFromCluster

@@ -4,13 +4,14 @@
  * Source: patroni/validator.py, config.py, global_config.py and docs/yaml_configuration.rst of 4.1.
  */
 import { DCS_CLIENT_KEYS } from './dcs.ts';
-import { gapWhen, harmless } from './effects.ts';
+import { type Effect, gapWhen, harmless } from './effects.ts';
 import { effectOfHba } from './hba.ts';
 import { KeyTable, whenOn } from './key-table.ts';
 import {
   ACCESS,
   ADDRESS,
   CREATION,
+  combined,
   FAILOVER,
   FILE,
   LOGGING,
@@ -22,7 +23,7 @@ import {
   unlessDefault,
 } from './tool-rules.ts';
 
-/** A member's `tags`, where they are not read. Patroni only passes on those that it lacks. */
+/** A member's `tags`, where they are not read. */
 const TAGS = new KeyTable(OF_MANAGER, [
   [whenOn(OF_MANAGER), 'nofailover nosync sync_priority'],
   [unlessDefault(FAILOVER, 1), 'failover_priority'],
@@ -37,6 +38,17 @@ export const PATRONI_BOOTSTRAP_KEYS = new KeyTable(OF_MANAGER, [
   [effectOfHba, 'pg_hba'],
 ]);
 
+/** The block that `method` names only describes that method. */
+function effectOfBootstrap(value: unknown): Effect {
+  if (typeof value !== 'object' || value === null) return value === null ? CREATION : OF_MANAGER;
+  const method = 'method' in value ? value.method : undefined;
+  return combined(
+    Object.entries(value).map(([key, each]) =>
+      key === method ? CREATION : PATRONI_BOOTSTRAP_KEYS.effectOf(key, each),
+    ),
+  );
+}
+
 /** The top of a member's file, and the dynamic configuration. */
 export const PATRONI_KEYS = new KeyTable(OF_MANAGER, [
   [NAME, 'scope name namespace'],
@@ -45,7 +57,7 @@ export const PATRONI_KEYS = new KeyTable(OF_MANAGER, [
   [harmless("it only sizes Patroni's own threads"), 'thread_pool_size thread_stack_size'],
   [harmless('it only shortens the history that the DCS shows'), 'max_timelines_history'],
   [harmless('it only spares slots that another program creates'), 'ignore_slots'],
-  [ofParts(PATRONI_BOOTSTRAP_KEYS), 'bootstrap'],
+  [effectOfBootstrap, 'bootstrap'],
   [ofParts(TAGS), 'tags'],
   [ofParts(DCS_CLIENT_KEYS), 'etcd etcd3 consul zookeeper kubernetes'],
   // No section simulates these as the DCS.

@@ -4,6 +4,7 @@
  *
  * Source: PgBouncer 1.25, doc/config.md.
  */
+import { SECOND } from '../kernel/time.ts';
 import { type Effect, gapWhen, harmless } from './effects.ts';
 import { KeyTable, whenOn } from './key-table.ts';
 import {
@@ -42,7 +43,8 @@ export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
   ],
   [harmless('it only frees a pool that has no client'), 'autodb_idle_timeout pool_idle_timeout'],
   [harmless('it applies only to SUSPEND and to an online restart'), 'suspend_timeout'],
-  [harmless('no simulated cancel request waits for a connection'), 'cancel_wait_timeout'],
+  // A pooler has this key, so its value arrives in nanoseconds.
+  [whenBelow(10 * SECOND, OF_PROXY), 'cancel_wait_timeout'],
   [harmless('every simulated name exists'), 'dns_nxdomain_ttl'],
   [harmless('it can only make PgBouncer see a new address sooner'), 'dns_zone_check_period'],
   [

@@ -80,6 +80,16 @@ describe('a key has one effect in a section and in pasted text', () => {
       'pgbouncer: {main: {server: pg1, listen_backlog: 50}}',
       ini('listen_backlog = 50'),
     ],
+    [
+      ['anything if walBytes > 500000000'],
+      'cloudnative_pg: {walStorage: {size: 1Gi}}',
+      'cloudnative_pg: {spec: {storage: {pvcTemplate: {resources: {requests: {storage: 1G}}}}}}',
+    ],
+    [
+      ['waits'],
+      'pgbouncer: {main: {server: pg1, cancel_wait_timeout: 1}}',
+      ini('cancel_wait_timeout = 9'),
+    ],
     [['errors'], 'haproxy: {mode: http}', 'haproxy: {defaults: {mode http: null}}'],
     [
       ['wiring'],
@@ -115,6 +125,8 @@ test.each([
   'patroni: {scope: a, restapi: {listen: a}, etcd3: {hosts: a}, tags: {nofailover: false}}',
   'patroni: {postgresql: {pg_ctl_timeout: 60, callbacks: {}, recovery_conf: {restore_command: a}}}',
   'patroni: {consul: {host: a}}\nconsul: {}',
+  'patroni: {bootstrap: {method: restore, restore: {command: a}}}',
+  ini('cancel_wait_timeout = 10'),
   "repmgr: {promote_command: 'repmgr standby promote -f a', degraded_monitoring_timeout: -1}",
   'cloudnative_pg: {instances: 2, enablePDB: true, postgresql: {pg_hba: [host a a all md5]}}',
   'haproxy: {mode: tcp, option: [tcplog, dontlognull], global: {maxconnrate: 0, daemon: true}}',
