@@ -6,6 +6,7 @@ import { quotedName } from '../../measure/names.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import { GUESSED_GROUPING } from '../../run/judge/guessed-grouping.ts';
+import { withReasonsOnce } from '../../run/undecided.ts';
 import { formatValue, sides } from '../../scenario/checks/display.ts';
 import { closeCapacities } from '../../studies/capacity/range.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
@@ -262,7 +263,8 @@ export function criterionOf(variants: Variants): string {
 }
 
 function checkWarnings({ checks, capacity }: VariantCapacity): string[] {
-  return checks.flatMap(({ text, result, needs, reason }) => {
+  const stated = withReasonsOnce(checks, ({ needs }) => needs === 'gap');
+  return stated.flatMap(({ text, result, needs, reason }) => {
     if (needs === 'gap') return `undecided: ${text} limited the search, but ${reason}`;
     if (needs !== null) return `undecided: ${text} ${NEEDS[needs]}`;
     if (capacity === null || result!.holds) return [];

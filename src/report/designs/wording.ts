@@ -2,6 +2,7 @@
 
 import { counted, formatRoughSeconds } from '../../kernel/format.ts';
 import { quotedName } from '../../measure/names.ts';
+import { withReasonsOnce } from '../../run/undecided.ts';
 import { FAILURE } from '../../studies/designs/assumptions.ts';
 import type { ComparedDesign, DesignComparison } from '../../studies/designs/result.ts';
 import { type BuiltDesign, findRow, isBuilt } from '../../studies/designs/winners.ts';
@@ -105,6 +106,8 @@ export function reasonLines({ designs }: Shown, isFull = true): string[] {
     `There are no backups in ${bare.map(quotedName).join(', ')}, so a mistake can destroy ` +
     `data${caveat}.`;
   const skipped = designs.flatMap(({ checks }) => checks.filter(({ outOfScope }) => outOfScope));
-  const unjudged = skipped.map(({ text, reason }) => `${text} is undecided: ${reason}`);
+  const unjudged = withReasonsOnce(skipped, ({ lacks }) => lacks === 'gap').map(
+    ({ text, reason }) => `${text} is undecided: ${reason}`,
+  );
   return [...reasons, ...new Set(unjudged), ...(bare.length > 0 ? [backups] : [])];
 }

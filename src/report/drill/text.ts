@@ -2,6 +2,7 @@
 
 import { counted } from '../../kernel/format.ts';
 import { codedWarnings } from '../../measure/warnings.ts';
+import { withReasonsOnce } from '../../run/undecided.ts';
 import { bearsOnSafety } from '../../studies/drill/caveats.ts';
 import {
   type Finding,
@@ -105,9 +106,8 @@ function restText({ remedies, assumed }: Drill, extent: Extent, warnings: number
 /** Returns the requirements, with those that did not pass first. */
 function requirementLines(drill: Drill, style: Style, extent: Extent): string[] {
   const paints = { held: style.good, failed: style.bad, undecided: style.doubtful };
-  const all = VERDICTS.flatMap((wanted) =>
-    drill.requirements.filter(({ verdict }) => verdict === wanted),
-  );
+  const stated = withReasonsOnce(drill.requirements, ({ verdict }) => verdict === 'undecided');
+  const all = VERDICTS.flatMap((wanted) => stated.filter(({ verdict }) => verdict === wanted));
   const lines = all.slice(0, extent.requirements).flatMap((each, i) => {
     const reason = each.verdict === 'held' ? null : '--verbose says why';
     const shown = i < extent.reasons ? each : { ...each, brokenBy: [], reason };

@@ -7,6 +7,7 @@ import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { assumptionsOf } from '../../run/assumptions.ts';
 import { failureAssumptions } from '../../run/failure-assumptions.ts';
 import { GUESSED_GROUPING, isGuessedCheck } from '../../run/judge/guessed-grouping.ts';
+import { withReasonsOnce } from '../../run/undecided.ts';
 import { type Assumption, assumption } from '../../scenario/assumptions/catalog.ts';
 import { backgroundWarnings } from '../../scenario/problem.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
@@ -62,9 +63,11 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
         text: `${text} is undecided, because ${GUESSED_GROUPING}`,
       }),
     ),
-    ...(all.find(({ status }) => status === 'winner')?.checks ?? []).flatMap(
-      ({ text, lacks, reason }) =>
-        warnIf(lacks === 'gap', { code: 'undecided' }, `${text} is undecided, because ${reason}`),
+    ...withReasonsOnce(
+      all.find(({ status }) => status === 'winner')?.checks ?? [],
+      ({ lacks }) => lacks === 'gap',
+    ).flatMap(({ text, lacks, reason }) =>
+      warnIf(lacks === 'gap', { code: 'undecided' }, `${text} is undecided, because ${reason}`),
     ),
     ...warnIf(
       byDefault,

@@ -2,6 +2,7 @@
 
 import { formatWhole, significant } from '../../../kernel/format.ts';
 import { quotedName } from '../../../measure/names.ts';
+import { withReasonsOnce } from '../../../run/undecided.ts';
 import { describeUnmeasured } from '../../../studies/designs/written/figures.ts';
 import type {
   BuiltTopology,
@@ -80,7 +81,7 @@ export function matchSentences({ designs }: WrittenComparison): string[] {
 /** Returns the verdicts that the table of client groups does not show, or does not explain. */
 export function checkLines({ checks, figures }: BuiltTopology): string[] {
   const ofGroups = figures.clientGroups.flatMap((each) => each.checks);
-  return checks
+  return withReasonsOnce(checks, ({ lacks }) => lacks === 'gap')
     .filter((each) => each.undecided || !ofGroups.some(({ text }) => text === each.text))
     .map((each) => `${markCheck(each)} ${each.text}${each.reason ? `: ${each.reason}` : ''}`);
 }
