@@ -8,7 +8,7 @@ import { wholeCauseOf } from '../measure/unfinished/warnings.ts';
 import { codedWarnings, type Warning } from '../measure/warnings.ts';
 import { isTextAbout } from '../scenario/checks/concerns.ts';
 import { listed } from '../scenario/problem.ts';
-import { decidingGaps } from './gaps.ts';
+import { decidingGaps } from './answer/gaps.ts';
 import type { Report } from './report.ts';
 import { shortNames } from './terminal/tables.ts';
 

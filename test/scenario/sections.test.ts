@@ -235,7 +235,8 @@ describe('settings of PostgreSQL', () => {
 
   test('a known setting that the model does not use is a warning', () => {
     expect(warnings(minimal('postgresql: {log_lock_waits: on}'))).toEqual([
-      'x.yaml:3:14: postgresql.log_lock_waits: is not modelled, and has no effect: it adds few lines to the log',
+      'x.yaml:3:14: postgresql.log_lock_waits: is not modelled, and has no effect: ' +
+        'it adds few lines to the log',
     ]);
     expect(warnings(minimal('postgresql: {citus.shard_count: 32}')).join()).toContain(
       'SQL of that extension',

@@ -4,8 +4,8 @@ import { checksOf, failedChecksOf } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { sides } from '../../scenario/checks/display.ts';
 import { namesRun } from '../../scenario/checks/expression.ts';
-import { couldFailFor } from '../gaps.ts';
 import { type Content, html } from '../html/markup.ts';
+import { couldFailFor } from './gaps.ts';
 import { withQuotes } from './sentences.ts';
 
 export interface FailedCheck {

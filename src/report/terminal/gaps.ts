@@ -1,6 +1,6 @@
 /** Describes the gaps that leave a check or an invariant undecided, and how to accept them. */
 import { subjectsOf } from '../../measure/uncertainty/gaps.ts';
-import { decidingGaps } from '../gaps.ts';
+import { decidingGaps } from '../answer/gaps.ts';
 import type { Report } from '../report.ts';
 import { type Style, wrap } from './style.ts';
 

@@ -5,7 +5,7 @@ import { checksOf, isChecked } from '../../measure/checks.ts';
 import type { RunResult, Verdict } from '../../measure/result.ts';
 import { sides } from '../../scenario/checks/display.ts';
 import { failedChecks } from '../answer/failed-checks.ts';
-import { couldFailFor } from '../gaps.ts';
+import { couldFailFor } from '../answer/gaps.ts';
 import { harmPredicate, harmsOf } from '../harm.ts';
 import { type Shown, shownOf } from '../html/shown.ts';
 import { descriptionOf } from '../names.ts';

@@ -63,7 +63,7 @@ test.each<[script: string, schema: string, gaps: SqlGap[]]>([
   [
     WRITE,
     "ALTER ROLE a SET timezone = 'UTC'; ALTER SYSTEM SET fsync = off",
-    ['none', 'durability'],
+    ['none', 'corruption'],
   ],
   [WRITE, `CREATE EXTENSION pgaudit; ${VECTORS}`, ['none']],
   [WRITE, `${VECTORS} CREATE INDEX ON t USING hnsw (v vector_l2_ops)`, ['plan']],

@@ -1,8 +1,8 @@
 /** Names the gaps beside each verdict, so that a report describes each of them only once. */
-import { checksOf } from '../measure/checks.ts';
-import type { RunResult } from '../measure/result.ts';
-import type { Gap } from '../measure/uncertainty/gaps.ts';
-import { listed } from '../scenario/problem.ts';
+import { checksOf } from '../../measure/checks.ts';
+import type { RunResult } from '../../measure/result.ts';
+import type { Gap } from '../../measure/uncertainty/gaps.ts';
+import { listed } from '../../scenario/problem.ts';
 
 const MOST_NAMED = 3;
 
