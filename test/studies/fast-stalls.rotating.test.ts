@@ -96,3 +96,31 @@ test('an estimate passes no limit that the lag behind a vacuum breaks in the ful
   expect(simulate(runs[0]).slo.map(({ holds }) => holds)).toEqual([false, true]);
   expect(simulateFast(runs[0]).slo.map(({ holds }) => holds)).toEqual([false, true]);
 });
+
+const VACUUMS = { autovacuum_vacuum_scale_factor: 0.005, autovacuum_naptime: '10s' };
+const UNHINTED = { checkpoint_flush_after: 0, checkpoint_timeout: '75s', shared_buffers: '1GB' };
+
+test.each([
+  ['a vacuum that fills the WAL', { ...VACUUMS, max_wal_size: '64MB' }, 'p99', true],
+  ["a checkpoint's sync phase", { ...UNHINTED, autovacuum: false }, 'max', true],
+  ['no vacuum and no checkpoint', { autovacuum: false }, 'max', false],
+])('with %s, a limit on latency passes only if it is safe', (_, postgresql, tail, hasStalls) => {
+  const { runs } = loadScenario({
+    duration: '90s',
+    hardware: { db: { cores: 2, memory: '4GB', disk: 'gp3' } },
+    servers: { db: { hardware: 'db' } },
+    postgresql: { autovacuum_vacuum_cost_delay: 0, ...postgresql },
+    workload: {
+      pgbench: { scale: 10 },
+      clients: { app: { count: 2, rate: '120/s', run: 'simple-update' } },
+    },
+    // This gap would leave every limit undecided.
+    accept_gaps: ['partial-cycle'],
+    slo: [`latency.${tail} < 20ms`, 'latency.p50 < 5ms', 'latency.max < 10s'],
+  });
+  const estimate = simulateFast(runs[0], { factor: 4, windowTransactions: 600 });
+  expect(simulate(runs[0]).slo.map(({ holds }) => holds)).toEqual([!hasStalls, true, true]);
+  expect(estimate.metrics[`latency.${tail}`]).toBeLessThan(0.02);
+  expect(estimate.slo.map(({ holds }) => holds)).toEqual([!hasStalls, true, true]);
+  expect(estimate.slo[0].undecided ?? false).toBe(hasStalls);
+});

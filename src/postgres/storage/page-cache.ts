@@ -56,6 +56,8 @@ export class PageCache {
   readonly oneOf: number;
   /** For an observer: called whenever a process writes a page. */
   onWrite: (() => void) | null = null;
+  /** For an observer: called when the flusher or an fsync begins to write these requests. */
+  onWriteBack: ((requests: readonly Request[]) => void) | null = null;
   /** When the flusher first wakes, counted from the host's start. A steady start may move it. */
   firstFlushAt: Nanoseconds = WRITEBACK_INTERVAL;
   private made: OperatingSystemCache | null = null;
@@ -201,7 +203,9 @@ export class PageCache {
     const { queueDepth } = this.host.disk.spec;
     let underWay = 0;
     let done = 0;
-    for (const request of this.requestsOf(pages)) {
+    const requests = this.requestsOf(pages);
+    this.onWriteBack?.(requests);
+    for (const request of requests) {
       done = Math.max(done, this.submit(request));
       if (++underWay < queueDepth) continue;
       yield this.sim.holdUntil(done);

@@ -6,6 +6,7 @@
  * page cache, until the kernel's flusher or a checkpoint's sync phase writes them, one queue depth
  * at a time.
  */
+import type { DiskSpec } from '../../hardware/disk.ts';
 import { distributionOf } from '../../hardware/presets/laws.ts';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { SECOND, toSeconds } from '../../kernel/index.ts';
@@ -44,7 +45,13 @@ export function diskStalls(interval: Interval): Stall[] {
     const { pages, requests } = by[writer];
     const { bytes, round } = hints[writer];
     const drain = (count: number, fill: number) =>
-      drainSeconds(interval, count, (PAGE_BYTES * pages) / requests, fill);
+      drainSeconds(
+        host.disk.spec,
+        interval.hasCredits,
+        count,
+        (PAGE_BYTES * pages) / requests,
+        fill,
+      );
 
     // A hint also takes the rest of the round in which it became due.
     const period =
@@ -74,13 +81,13 @@ function lastingDemand(interval: Interval, writes: readonly Writes[]): number {
 }
 
 /** Returns the wait behind `count` requests of `bytes` each, with buckets filled to `fill`. */
-function drainSeconds(
-  { server, hasCredits }: Interval,
+export function drainSeconds(
+  { write, queueDepth, limits }: DiskSpec,
+  hasCredits: boolean,
   count: number,
   bytes: number,
   fill: number,
 ): number {
-  const { write, queueDepth, limits } = server.host.disk.spec;
   const device = (Math.floor(count / queueDepth) * distributionOf(write).mean) / SECOND;
   const throttled = limits.map(({ name, counts, perSecond, capacity }) => {
     const tokens = counts === 'bytes' ? count * bytes : count;

@@ -27,7 +27,7 @@ const SEEN = 0.8;
 /** Once this many checkpoints have begun, most of a run has had write-back. */
 export const SETTLED_CHECKPOINTS = 3;
 /** A commit waits for the WAL flush in progress, and then for its own. */
-const FLUSHES_PER_COMMIT = 2;
+export const FLUSHES_PER_COMMIT = 2;
 
 /** A `share` of the transactions is delayed, uniformly by up to `longest` seconds. */
 interface Delay {
@@ -169,7 +169,8 @@ export class UnseenStalls {
   /** Returns a commit's wait at its other disk, where the same pages fall due at the same time. */
   private partnerWait(own: Server, writer: Stall['writer']): number {
     const partners = this.intervals.filter(
-      ({ server }) => server !== own && (this.waitsFor(own, server) || this.waitsFor(server, own)),
+      ({ server }) =>
+        server !== own && (waitsFor(this.world, own, server) || waitsFor(this.world, server, own)),
     );
     const stalls = partners
       .flatMap((each) => this.stalls.get(each) ?? [])
@@ -190,20 +191,23 @@ export class UnseenStalls {
   private commitShare(server: Server): number {
     const primaries = this.intervals.filter((each) => !each.server.inRecovery);
     const walOf = (interval: Interval) => rateOf(interval, ({ walBytes }) => walBytes);
-    const waiting = primaries.filter((each) => this.waitsFor(each.server, server));
+    const waiting = primaries.filter((each) => waitsFor(this.world, each.server, server));
     return sum(waiting, walOf) / Math.max(1, sum(primaries, walOf));
   }
+}
 
-  /** Any candidate counts as synchronous: standbys replay the same WAL, and so stall together. */
-  private waitsFor(primary: Server, server: Server): boolean {
-    const level = primary.settings.synchronous_commit;
-    if (level === 'off' || !server.settings.fsync) return false;
-    if (server === primary) return true;
-    const standby = this.world.cluster.instances.get(server.name);
-    if (level === 'local' || standby?.upstream?.server !== primary) return false;
-    const { names } = standby.upstream.syncRep;
-    return names !== null && priorityOf(names, standby.applicationName) > 0;
-  }
+/**
+ * Whether a primary's commits wait for a server's disk. Any candidate counts as synchronous:
+ * standbys replay the same WAL, and so stall together.
+ */
+export function waitsFor(world: World, primary: Server, server: Server): boolean {
+  const level = primary.settings.synchronous_commit;
+  if (level === 'off' || !server.settings.fsync) return false;
+  if (server === primary) return true;
+  const standby = world.cluster.instances.get(server.name);
+  if (level === 'local' || standby?.upstream?.server !== primary) return false;
+  const { names } = standby.upstream.syncRep;
+  return names !== null && priorityOf(names, standby.applicationName) > 0;
 }
 
 function meanOf({ share, longest }: Delay): number {

@@ -32,6 +32,7 @@ import { lastingStalls, unseenDelays } from './open-work.ts';
 import { requestFigures, restsOnServed, UNSERVED_UNKNOWN } from './requests.ts';
 import { isWithinSamplingError, TOO_FEW_STALLED } from './sampling-error.ts';
 import { stallsOf } from './stalls.ts';
+import { whyBurstsMayBreak } from './tail-latency.ts';
 import type { Window } from './windows.ts';
 
 export function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunResult {
@@ -78,6 +79,8 @@ export function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[])
     if (judgeCheck(check, section, { run: estimated, slo: scenario.slo }).holds) {
       if (mayHideFailure(scenario, parts, check, metrics)) return TOO_FEW_STALLED;
       if (section === 'slo' && restsOnServed(parts, check)) return UNSERVED_UNKNOWN;
+      const ofBursts = whyBurstsMayBreak(scenario, parts, check, metrics);
+      if (ofBursts !== null) return ofBursts;
     }
     const restsOnTwin = stalls.seconds > 0 && judgeFigures(check, withoutStalls).holds;
     return restsOnTwin && isWithinSamplingError(parts, check) ? TOO_FEW_STALLED : null;

@@ -4,6 +4,7 @@ import { type Nanoseconds, NEVER, toSeconds } from '../../../kernel/time.ts';
 import type { Charge } from '../../../measure/charges.ts';
 import { type Tally, TallyMeter } from '../../../measure/latency/tally.ts';
 import { ALL_STATES, observeErrors } from '../../../measure/metrics/clients/errors.ts';
+import { groupsOfSessions } from '../../../measure/observed.ts';
 import type { RunResult } from '../../../measure/result.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../../postgres/heap/vacuum-skip.ts';
 import type { World } from '../../../run/build/world.ts';
@@ -15,6 +16,7 @@ import { heldAt, mapValues, SETTLE } from '../../baseline/scenario-copies.ts';
 import { type Scale, scaledTwin } from '../../shortcuts/scaled-twin/twin.ts';
 import type { Instrument } from '../experiment.ts';
 import { demandsOf, type Limits } from './transactions.ts';
+import { type DiskActivity, observeWriteBacks } from './write-backs.ts';
 
 /** Simulates the run as it is, with the given seed. */
 export const FULL_RUN: Instrument<number, RunResult | Refused> = {
@@ -101,6 +103,10 @@ export interface TwinRun {
   readonly firstCheckpoint: Nanoseconds;
   /** The buffers per second that backends and background writers wrote until then, scaled back. */
   readonly earlyWriteRate: number;
+  /** The measured time at the start in which some group's sessions were all still logging in. */
+  readonly loginSeconds: number;
+  /** What each server's disk did, scaled back. */
+  readonly disks: readonly DiskActivity[];
 }
 
 export const TWIN: Instrument<Scale & { readonly seed: number }, TwinRun | Refused> = {
@@ -114,12 +120,15 @@ export const TWIN: Instrument<Scale & { readonly seed: number }, TwinRun | Refus
     let firstCheckpoint = NEVER;
     let earlyWriteRate: number | undefined;
     let jobsMeet = false;
+    let loginSeconds = 0;
     let world!: World;
     let meter!: TallyMeter;
+    let readDisks!: () => DiskActivity[];
     const onBuilt = (built: World): void => {
       world = built;
       const { sim, cluster, observed } = built;
       meter = new TallyMeter(observed, thinned);
+      readDisks = observeWriteBacks(built, factor);
       for (const { server } of cluster.instances.values()) {
         const { autovacuum, context } = server;
         autovacuum.limits.divisor = factor;
@@ -131,6 +140,15 @@ export const TWIN: Instrument<Scale & { readonly seed: number }, TwinRun | Refus
           earlyWriteRate ??= writeRate(world) * factor;
         });
       }
+      const groupOf = groupsOfSessions(observed.groups);
+      const starting = new Set<number>();
+      observed.workload.connecting.observe((session) => {
+        if (sim.now === 0) starting.add(groupOf[session]!);
+      });
+      observed.workload.connected.observe((at, session) => {
+        if (starting.delete(groupOf[session]!) && at > observed.warmup)
+          loginSeconds = toSeconds(at - observed.warmup);
+      });
       observeErrors(observed, (at, _session, _transaction, state) => {
         if (!firstErrors.has(ALL_STATES[state]!)) firstErrors.set(ALL_STATES[state]!, at);
       });
@@ -145,7 +163,8 @@ export const TWIN: Instrument<Scale & { readonly seed: number }, TwinRun | Refus
     if ('refused' in small) return small;
     earlyWriteRate ??= writeRate(world) * factor;
     const tallies = meter.finish();
-    return { small, tallies, jobsMeet, firstErrors, firstCheckpoint, earlyWriteRate };
+    const start = { firstErrors, firstCheckpoint, earlyWriteRate, loginSeconds };
+    return { small, tallies, jobsMeet, ...start, disks: readDisks() };
   },
 };
 
