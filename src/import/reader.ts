@@ -11,8 +11,8 @@ export interface SourceFile {
   readonly folder?: string;
   /** Reads a file that this one includes; null if it cannot be read. */
   readOther?(path: string): SourceFile | null;
-  /** Returns the names in a folder that this file refers to; none if it cannot be listed. */
-  listOther?(path: string): string[];
+  /** Returns the names in a folder that this file refers to; null if it cannot be listed. */
+  listOther?(path: string): string[] | null;
 }
 
 /** Recognizes one kind of file. Readers are listed in `readers.ts`. */

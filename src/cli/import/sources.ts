@@ -153,11 +153,11 @@ function readOther(path: string): SourceFile | null {
   }
 }
 
-function listOther(path: string): string[] {
+function listOther(path: string): string[] | null {
   try {
     return readdirSync(path);
   } catch {
-    return [];
+    return null;
   }
 }
 

@@ -18,6 +18,18 @@ const CONFTOOL = /\bpg_conftool\s[^\n;&]{0,200}?\b(?:set|remove)\s+["']?(\w+)/g;
 const SAFE = /^"?(?:fsync|full_page_writes|synchronous_commit)\W+(?:TO\W+)?(?:on|true)\b/i;
 const OF_PATRONI = /^(?:synchronous_(?:mode|node)|maximum_lag|no|ttl|loop|retry|failsafe)|_start_/;
 
+const READS = /\b(?:show-config|curl|wget|requests\.get|urlopen|grep|jq|yq|echo|printf?)\b/;
+/** The ways in which a script can hand a setting to Patroni. */
+const WRITES = [
+  // Its command line, its REST API and the DCS.
+  /edit-config|(?:\b|-X)(?:PATCH|PUT)\b|\.(?:patch|put)\(|\b(?:etcdctl|consul|kubectl)\s/,
+  // A file, other than a log.
+  /(?<![-=>])>>?[ \t]*(?!\/dev\/|\S*\.log\b)["'$/.~a-z]|\b(?:tee|envsubst)\b|\.write|dump\(/i,
+  /\b(?:sed|yq|perl)\b.{0,200}\s--?p?i/,
+  // The environment of a program that it starts, or a whole configuration.
+  /\b(?:export|exec|helm|ansible\S*)\s|^[ \t]*(?:scope|restapi|bootstrap|dcs):/m,
+];
+
 export function withoutComments(text: string): string {
   return text.replace(COMMENT, '');
 }
@@ -50,7 +62,8 @@ export function changesInScript(name: string, text: string): Unread[] {
     .filter(([, setting, value]) => !SAFE.test(`${setting}=${value}`))
     .map(([, setting = '']) => setting);
   const isOfPatroni = /patroni|restapi|:8008/i.test(name + code);
-  const ofPatroni = settings.filter((each) => isOfPatroni && OF_PATRONI.test(each));
+  const onlyReads = READS.test(code) && !WRITES.some((way) => way.test(code));
+  const ofPatroni = settings.filter((each) => isOfPatroni && !onlyReads && OF_PATRONI.test(each));
   const ofServer = settings.filter((each) => !OF_PATRONI.test(each));
   const fix = ADD_SHOW_CONFIG;
   return [
