@@ -4,7 +4,7 @@
 export const GAP_KINDS = [
   ...(['work', 'write-back', 'plan', 'overstated', 'waits', 'errors', 'conflicts'] as const),
   ...(['staleness', 'lag', 'space', 'cost', 'delay', 'failover', 'durability'] as const),
-  ...(['management', 'corruption', 'wiring', 'anything'] as const),
+  ...(['management', 'corruption', 'restore', 'wiring', 'anything'] as const),
 ] as const;
 
 export type GapKind = (typeof GAP_KINDS)[number];

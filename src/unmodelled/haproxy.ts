@@ -116,6 +116,20 @@ export const HAPROXY_PROXY_KEYS = new KeyTable(OF_PROXY, [
   [OF_PROXY, 'listen backend filter'],
 ]);
 
+/** The options of a `bind` line. */
+export const HAPROXY_BIND_KEYS = new KeyTable(OF_PROXY, [
+  [ADDRESS, 'interface transparent v4v6 v6only'],
+  [NAME, 'name'],
+  [
+    ACCESS,
+    `ssl alpn ca-file ciphers ciphersuites crl-file crt crt-list verify ssl-min-ver ssl-max-ver
+    strict-sni no-sslv3 no-tlsv10 no-tlsv11 no-tls-tickets`,
+  ],
+  [harmless('it only changes how a connection begins'), 'accept-proxy defer-accept tfo'],
+  [connectionRateLimit, 'backlog'],
+  [OF_PROXY, 'maxconn'],
+]);
+
 /** The options of a `server` or `default-server` line. */
 export const HAPROXY_SERVER_KEYS = new KeyTable(OF_PROXY, [
   [ADDRESS, 'port addr source'],

@@ -21,6 +21,7 @@ import {
   PROMOTION_HOOK,
   REBUILD,
   unlessDefault,
+  whenMatching,
 } from './tool-rules.ts';
 
 /** A member's `tags`, where they are not read. */
@@ -62,7 +63,11 @@ export const PATRONI_KEYS = new KeyTable(OF_MANAGER, [
   [ofParts(DCS_CLIENT_KEYS), 'etcd etcd3 consul zookeeper kubernetes'],
   // No section simulates these as the DCS.
   [FAILOVER, 'raft exhibitor'],
-  [whenOn(gapWhen('space', 'walBytes')), 'slots permanent_slots permanent_replication_slots'],
+  // A physical slot needs no options, so its name alone creates it.
+  [
+    whenMatching(/"/, gapWhen('space', 'walBytes'), harmless('it is empty')),
+    'slots permanent_slots permanent_replication_slots',
+  ],
   [whenOn({ gap: 'wiring' }), 'standby_cluster'],
   // Patroni then also turns on synchronous replication.
   [{ gap: 'anything' }, 'citus'],

@@ -6,6 +6,8 @@ import { type KeyTable, type Rule, whenOn } from './key-table.ts';
 export const OF_MANAGER: GapEffect = { gap: 'management' };
 /** The reach of a proxy or a pooler: errors and waits. */
 export const OF_PROXY: GapEffect = { gap: 'waits' };
+/** The reach of a section that describes backups. */
+export const OF_BACKUPS: GapEffect = { gap: 'restore' };
 
 export const FAILOVER: GapEffect = { gap: 'failover' };
 /** A script that runs at a promotion. It can delay or refuse it, fence, or move an address. */

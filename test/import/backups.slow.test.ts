@@ -201,7 +201,7 @@ describe("the fields of a cloud's description", () => {
     const harmless = { MasterUsername: SECRET, KmsKeyId: SECRET, PreferredBackupWindow: '01:00' };
     const [plain, full] = [await imported(rds()), await imported(rds(harmless))];
     expect([full.written, full.notes]).toEqual([plain.written, plain.notes]);
-    expect((await imported(rds({ Novelty: 1 }))).notes).toContain('unknown fields of a: Novelty');
+    expect((await imported(rds({ Novelty: 1 }))).notes).toMatch(/warning: .*: Novelty;/);
   });
 });
 

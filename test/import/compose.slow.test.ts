@@ -152,16 +152,16 @@ describe('the machines', () => {
 
 test.each([
   [{ tmpfs: ['/var/lib/postgresql/data'] }, 'tmpfs'],
-  [{ blkio_config: { weight: 10 } }, 'blkio_config is not read'],
+  [{ blkio_config: { weight: 10 } }, 'db.blkio_config'],
   [{ deploy: { mode: 'global' } }, 'the number of containers'],
-  [{ novelty: 1 }, 'novelty is not read'],
+  [{ novelty: 1 }, 'db.novelty'],
   [{ tmpfs: '/tmp', shm_size: '1g', labels: ['a'], healthcheck: { test: 'true' } }, null],
 ])('%j is warned of as %s', async (keys, text) => {
   const { notes } = await imported({
     db: { image: 'postgres', volumes: ['d:/var/lib/postgresql/data'], ...keys },
   });
   if (text === null) expect(notes).not.toContain('warning');
-  else expect(notes).toMatch(new RegExp(`warning: db: .*${text}`));
+  else expect(notes).toMatch(new RegExp(`warning: .*${text}`));
 });
 
 describe('a container that ends', () => {

@@ -63,8 +63,8 @@ test("Terraform's backup_configuration is known, unlike a strange key in it", as
   const resources = [{ type: 'google_sql_database_instance', name: 'shop', values }];
   const state = JSON.stringify({ values: { root_module: { resources } } });
   const { notes } = await importTexts({ 'state.json': state });
-  expect(notes.map(({ text }) => text).filter((text) => text.includes('unknown fields'))).toEqual([
-    'unknown fields of shop may change a drill: standby_moon',
+  expect(notes.flatMap(({ unread }) => (unread?.name === 'keys' ? unread.what : []))).toEqual([
+    expect.stringMatching(/: standby_moon$/),
   ]);
 });
 

@@ -9,6 +9,8 @@ import { importTexts } from './harness.ts';
 const APIS = {
   Cluster: 'postgresql.cnpg.io/v1',
   Pooler: 'postgresql.cnpg.io/v1',
+  ScheduledBackup: 'postgresql.cnpg.io/v1',
+  ObjectStore: 'barmancloud.cnpg.io/v1',
   PostgresCluster: 'postgres-operator.crunchydata.com/v1beta1',
   PerconaPGCluster: 'pgv2.percona.com/v2',
   postgresql: 'acid.zalan.do/v1',
@@ -240,7 +242,9 @@ describe('backups', () => {
 });
 
 describe.each(Object.keys(THREE))('the keys of %s', (kind) => {
-  const { read, harmless, warned } = KEY_TABLES[kind];
+  const { read, table, warned } = KEY_TABLES[kind];
+  const listed = table.names.filter((path) => !path.endsWith('*'));
+  const harmless = listed.filter((path) => table.effectOf(path, 'x').gap === 'none');
 
   /** Imports the resource with a value at each of the paths. */
   function withKeys(paths: readonly string[]) {
@@ -258,11 +262,13 @@ describe.each(Object.keys(THREE))('the keys of %s', (kind) => {
   }
 
   test('are each in one class, and only the harmless ones pass without a word', async () => {
-    const all = [...read, ...harmless, ...Object.keys(warned)];
+    const all = [...read, ...listed, ...Object.keys(warned)];
     const covering = (path: string) => all.filter((each) => `${path}.`.startsWith(`${each}.`));
     expect(all.filter((path) => covering(path).length > 1)).toEqual([]);
-    // The pooler's presence is read, whatever its keys.
-    const base = harmless.filter((path) => /pgBouncer.image|connectionPooler.user/.test(path));
+    // The presence of a pooler, a store or a probe is read, whatever its keys.
+    const base = harmless.filter((path) =>
+      /pgBouncer.image|connectionPooler.user|Store.wal|Probe.httpGet/.test(path),
+    );
     const [plain, ignored] = [await withKeys(base), await withKeys(harmless)];
     expect([ignored.text, ignored.warnings]).toEqual([plain.text, plain.warnings]);
     const { warnings } = await withKeys([...Object.keys(warned), 'futureKey']);

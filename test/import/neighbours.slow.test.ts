@@ -314,7 +314,7 @@ describe('a key that is not read', () => {
     HAProxy: [
       (line) => [proxy(line)],
       'log,option tcplog,timeout client-fin,stats,option tcpka',
-      'use-server,tcp-request,srvtcpka-idle,retry-on,rate-limit,http-check expect,fullconn',
+      'use-server,tcp-request,srvtcpka-idle,rate-limit,http-check expect',
     ],
     "HAProxy's server": [
       (line) => [proxy(`default-server ${line} 1`)],
@@ -322,14 +322,14 @@ describe('a key that is not read', () => {
       'maxqueue,tcp-ut,init-state,track,minconn',
     ],
     "HAProxy's global": [
-      (line) => [`global\n ${line} 1\n`, proxy()],
-      'daemon,tune.bufsize,nbthread',
-      'maxconnrate,nbproc,server-state-file',
+      (line) => [`global\n ${line} 2\n`, proxy()],
+      'daemon,tune.bufsize,nbthread,server-state-file',
+      'maxconnrate,nbproc',
     ],
     PgBouncer: [
       (line) => [ini(line)],
       'sbuf_loopcnt,suspend_timeout',
-      'server_check_query,dns_zone_check_period,max_db_client_connections,load_balance_hosts',
+      'server_check_query,max_db_client_connections,load_balance_hosts',
     ],
     keepalived: [
       (line) => [proxy(), vrrp(), vrrp({ more: `${line} 1` })],

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { PLACES } from '../../src/import/topology/patroni/keys.ts';
-import { PATRONI_KEYS, PATRONI_POSTGRESQL_KEYS } from '../../src/unmodelled/patroni.ts';
+import { PATRONI_POSTGRESQL_KEYS } from '../../src/unmodelled/patroni.ts';
 import { load } from '../scenario/support.ts';
 import { importTexts } from './harness.ts';
 
@@ -205,26 +204,14 @@ patroni:
 });
 
 describe('the keys of Patroni', () => {
-  const keysOf = (...places: (keyof typeof PLACES)[]) =>
-    places.flatMap((place) => {
-      const { read, harmless, warned } = PLACES[place];
-      return [...read, ...harmless, ...Object.keys(warned)];
-    });
-
-  test('are each read, harmless or warned of, and only one of these', () => {
-    expect(keysOf('member', 'dynamic')).toEqual(expect.arrayContaining(PATRONI_KEYS.names));
-    expect(keysOf('postgresql')).toEqual(expect.arrayContaining(PATRONI_POSTGRESQL_KEYS.names));
-    for (const place of Object.keys(PLACES) as (keyof typeof PLACES)[])
-      expect(keysOf(place)).toEqual([...new Set(keysOf(place))]);
-  });
-
-  test('get a warning unless they are read or harmless', async () => {
-    const { harmless, warned } = PLACES.postgresql;
+  test("leave the gaps that they leave in a scenario's section", async () => {
+    const unread = PATRONI_POSTGRESQL_KEYS.names.filter((key) => key !== 'recovery_conf');
+    const isGap = (key: string) => PATRONI_POSTGRESQL_KEYS.effectOf(key, SECRET).gap !== 'none';
     const set = (keys: readonly string[]) => keys.map((key) => `${key}: ${SECRET}`).join(', ');
     const file = (keys: readonly string[]) => `scope: s\nname: a\npostgresql: {${set(keys)}}`;
     const usual = (await imported(file([]))).warnings;
-    expect((await imported(file(harmless))).warnings).toBe(usual);
-    const keys = [...Object.keys(warned), 'colour'];
+    expect((await imported(file(unread.filter((key) => !isGap(key))))).warnings).toBe(usual);
+    const keys = [...unread.filter(isGap), 'colour'];
     const { warnings } = await imported(file(keys));
     for (const key of keys) expect(warnings).toContain(`postgresql.${key}`);
   });

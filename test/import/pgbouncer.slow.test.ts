@@ -61,7 +61,7 @@ describe('importing pgbouncer.ini', () => {
       },
     });
     expect(said).toMatch(/ignored: shop_ro in \[databases\]/);
-    expect(said).toMatch(/ignored: sbuf_loopcnt/);
+    expect(said).toMatch(/ignored: .*sbuf_loopcnt/);
   });
 
   test("a database on HAProxy's port puts the pooler in front of HAProxy", async () => {

@@ -1,12 +1,12 @@
 /** Tells which of the files that no reader takes could change the verdict of a drill. */
 import { readSettingsText } from '../../postgres/guc/settings-text.ts';
-import { OUTCOMES, type Outcome, type Unread } from '../../scenario/unread.ts';
+import { OUTCOMES, type Unread } from '../../scenario/unread.ts';
 import { SQL_FILE } from '../migrations/project.ts';
 import type { SourceFile } from '../reader.ts';
 import { kindsOfStandbySettings } from '../unread/deciding-settings.ts';
 import { unreadHook } from '../unread/facts.ts';
 import { scheduledDumps, unreadPatches } from '../unread/jobs.ts';
-import { type LeftoverKind, unreadLeftover } from '../unread/leftovers.ts';
+import { type LeftoverKind, type Reach, unreadLeftover } from '../unread/leftovers.ts';
 import { changesInScript, changesInSql } from '../unread/scripts.ts';
 import type { FileAccount } from './account.ts';
 import { UNMOUNTED } from './account.ts';
@@ -20,7 +20,8 @@ import { isScript, mayConfigure } from './screening.ts';
 /** Such a file configures the cluster only if one of its containers has it. */
 const ASIDE = /(?<![a-z])(?:tests?|bench(?:marks?)?|docs?|examples?|samples?|dist)(?![a-z])/i;
 const TEMPLATE_ENDING = /\.(?:j2|jinja2?|te?mpl|tpl|template|erb|in)(?=\.|$)/;
-const OF_ROUTING = /haproxy|pgbouncer|keepalived|pgpool|odyssey|pgcat|etcd|consul/;
+const OF_ROUTING = /haproxy|pgbouncer|keepalived|pgpool|odyssey|pgcat/;
+const OF_DCS = /etcd|consul/;
 const OF_SERVER = /^(?:postgresql|recovery).*(?<!auto)\.conf$/;
 const OF_BACKUPS = /pgbackrest|barman/;
 const FAILOVER_HOOK = /^[ \t]*(failover_command|promote_command) *= *['"]?[^\s'"]/m;
@@ -33,6 +34,7 @@ const UNJOINED: Partial<Record<Kind, LeftoverKind>> = {
   repmgr: 'member',
   pg_auto_failover: 'member',
 };
+const OF_ROUTE: Reach = { affects: ['downtime'] };
 const RENDER = 'put the file in its place as it is on the server';
 
 /** Returns the doubts that the scripts, templates, SQL and damaged files of a cluster raise. */
@@ -100,7 +102,7 @@ function leftoversOf(found: Found, read: readonly Found[]): LeftoverKind[] {
 export function unreadFile(name: string, file: SourceFile, isDamaged: boolean): Unread[] {
   if (isDamaged) {
     const fix = 'correct the file, or remove it';
-    return [{ name, what: `${name} could not be read`, affects: outcomesOfFile(name), fix }];
+    return [{ name, what: `${name} could not be read`, ...reachOfFile(name), fix }];
   }
   const { text } = file;
   const found = changesInScript(name, text);
@@ -109,14 +111,14 @@ export function unreadFile(name: string, file: SourceFile, isDamaged: boolean): 
     const what = `${name} has a ${hook}, which was not read`;
     return [...found, unreadHook(name, what, "the HA manager's section")];
   }
-  const isOfTool = !isScript(file) && mayConfigure(file) && outcomesOfFile(name) !== OUTCOMES;
+  const isOfTool = !isScript(file) && mayConfigure(file) && reachOfFile(name).affects !== OUTCOMES;
   if (!isOfTool && !ROUTING.test(text)) return found;
   const what = `${name} configures a part of the cluster, and was not read`;
   const fix =
     /pgpool|odyssey|pgcat|barman/.test(name) || isScript(file)
       ? 'add that part to the scenario and delete its entry in `unread`'
       : RENDER;
-  return [...found, { name, what, affects: isOfTool ? outcomesOfFile(name) : ['downtime'], fix }];
+  return [...found, { name, what, ...(isOfTool ? reachOfFile(name) : OF_ROUTE), fix }];
 }
 
 /** Returns the doubts about the configuration files that could not be opened. */
@@ -126,13 +128,14 @@ export function unopenedFiles(accounts: readonly FileAccount[]): Unread[] {
     .map(({ path, reason }) => ({
       name: basename(path),
       what: `${path} ${reason}`,
-      affects: outcomesOfFile(basename(path)),
+      ...reachOfFile(basename(path)),
       improves: [],
       fix: RENDER,
     }));
 }
 
-function outcomesOfFile(name: string): readonly Outcome[] {
-  if (OF_BACKUPS.test(name)) return ['restore'];
-  return OF_ROUTING.test(name) ? ['downtime'] : OUTCOMES;
+function reachOfFile(name: string): Reach {
+  if (OF_BACKUPS.test(name)) return { affects: ['restore'] };
+  if (OF_ROUTING.test(name)) return OF_ROUTE;
+  return OF_DCS.test(name) ? { affects: ['downtime'], when: 'faults' } : { affects: OUTCOMES };
 }

@@ -1,12 +1,17 @@
 /**
- * Sorts the fields of a cloud's description into those that are read, those that change no drill,
- * and those that get a warning. A name matches in any case, with or without underscores, so that
+ * Sorts the fields of a cloud's description into those that are read, those that are harmless,
+ * and those that leave a gap. A name matches in any case, with or without underscores, so that
  * one list serves a cloud's API and Terraform. No note quotes a value.
  */
+
+import { type Effect, harmless } from '../../unmodelled/effects.ts';
+import { type KeyGroup, KeyTable } from '../../unmodelled/key-table.ts';
+import { OF_BACKUPS, OF_MANAGER } from '../../unmodelled/tool-rules.ts';
 import { type Draft, type DraftMap, isMap } from '../draft.ts';
 import { listOf, type Notes } from '../notes.ts';
 import type { LeftoverKind } from '../unread/leftovers.ts';
 import { isScalar } from './documents.ts';
+import { reportUnread, type UnreadKey } from './unread-keys.ts';
 
 /** A field that gets a warning. Without `usual`, any value that is not empty, off or 0 gets it. */
 export interface FieldWarning {
@@ -16,15 +21,15 @@ export interface FieldWarning {
   readonly usual?: RegExp;
   /** Continues "FIELD of NAME". */
   readonly says: string;
-  /** Set if the field could change a verdict. */
-  readonly kind?: LeftoverKind;
+  /** `none` if the real service is no slower and no less safe for it. */
+  readonly kind: LeftoverKind | 'none';
 }
 
 export interface FieldList {
-  /** Each of these is a list of names, separated by spaces. */
+  /** The names of the fields that are read, separated by spaces. */
   readonly read: string;
-  /** The fields that change no drill, besides those with one of `HARMLESS_WORDS`. */
-  readonly harmless: string;
+  /** The effects of the other fields, besides those with one of `HARMLESS_WORDS`. */
+  readonly table: KeyTable;
   /** The blocks whose own fields are sorted too. */
   readonly blocks?: string;
   readonly warned: readonly FieldWarning[];
@@ -43,6 +48,22 @@ const SAFETY = /backup|retention|replica|failover|standby|zone|multiaz|availab|s
 
 export const NOT_RUNNING =
   'shows that it is not in normal service, but it is drilled as if it were';
+
+/** The reasons that the clouds' tables share. */
+export const REPORTS: Effect = harmless('it only reports what the other fields cause');
+export const OTHER_ENGINE: Effect = harmless('it applies only to other engines');
+export const PROVISIONING: Effect = harmless(
+  'it applies only while the database is changed or deleted',
+);
+export const ADD_ON: Effect = harmless('it concerns a feature that takes no part in a transaction');
+
+/** Returns the table of a service, whose unknown fields count as those of an HA manager. */
+export function fieldTable(...groups: readonly KeyGroup[]): KeyTable {
+  return new KeyTable(
+    OF_MANAGER,
+    groups.map(([rule, names]) => [rule, plain(names)]),
+  );
+}
 
 function wordsOf(text: string): ReadonlySet<string> {
   return new Set(text.split(/\s+/).map(plain));
@@ -85,24 +106,25 @@ export function reviewFields(
     const unusual = [...new Set(found.filter(([, value]) => isUnusual(value)).map(([at]) => at))];
     if (unusual.length === 0) continue;
     const what = `${listOf(unusual)} of ${name} ${says}`;
-    if (kind === undefined) notes.warning(source, what, 'none');
+    if (kind === 'none') notes.warning(source, what, 'none');
     else notes.leftOver(source, { kind, name: unusual[0]!, what });
   }
-  const unknown = unknownFields(record, list);
-  const [weighty, others] = [true, false].map((wanted) =>
-    listOf(unknown.filter((field) => SAFETY.test(plain(field)) === wanted)),
+  const unread = otherFields(record, list).map(([field, value]): UnreadKey => {
+    const isOfBackups = !list.table.has(plain(field)) && /backup|retention/i.test(field);
+    return [field, isOfBackups ? OF_BACKUPS : list.table.effectOf(plain(field), value)];
+  });
+  // A description has too many harmless fields to list.
+  reportUnread(
+    notes,
+    source,
+    unread.filter(([, { gap }]) => gap !== 'none'),
   );
-  if (weighty)
-    notes.warning(source, `unknown fields of ${name} may change a drill: ${weighty}`, {
-      kind: 'outage',
-      name: 'unknown_fields',
-    });
-  if (others) notes.ignored(source, `unknown fields of ${name}: ${others}`, 'none');
 }
 
-function unknownFields(record: DraftMap, { read, harmless, blocks = '', warned }: FieldList) {
+/** Returns the fields with a value that are not read, and have no warning or harmless word. */
+function otherFields(record: DraftMap, { read, blocks = '', warned }: FieldList) {
   const ofWarnings = warned.map(({ paths }) => paths);
-  const listed = wordsOf([read, harmless, blocks, ...ofWarnings].join(' ').replaceAll('.', ' '));
+  const listed = wordsOf([read, blocks, ...ofWarnings].join(' ').replaceAll('.', ' '));
   const inner = blocks.split(/\s+/).flatMap((path) => valuesAt(record, path.split('.')));
   const maps = [record, ...inner.flatMap(([, value]) => [value].flat().filter(isMap))];
   const isHarmless = (field: string) =>
@@ -112,8 +134,7 @@ function unknownFields(record: DraftMap, { read, harmless, blocks = '', warned }
       .some((word) => HARMLESS_WORDS.has(plain(word)));
   return maps
     .flatMap((map) => Object.entries(map))
-    .filter(([field, value]) => isSet(value) && !listed.has(plain(field)) && !isHarmless(field))
-    .map(([field]) => field);
+    .filter(([field, value]) => isSet(value) && !listed.has(plain(field)) && !isHarmless(field));
 }
 
 /** Warns if the servers of a deployment that is meant to outlast a zone are all in one. */

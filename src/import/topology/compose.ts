@@ -27,7 +27,7 @@ import { doubtStandby, hasSlot, statedUpstream } from './compose/standbys/replic
 import { withSeeds } from './compose/standbys/seeds.ts';
 import { doubtPrimary, upstreamOf } from './compose/standbys/upstreams.ts';
 import { reportStorage } from './compose/storage.ts';
-import { mayBeMember, reportUnread, reportUnused } from './compose/unread.ts';
+import { mayBeMember, reportServices, reportUnused } from './compose/unread.ts';
 import { reportVariables, TrackedVariables } from './compose/unread-variables.ts';
 import { addHardware, imageParts, positive, versionOfImage } from './containers.ts';
 import { differingSettings, isYamlWith } from './documents.ts';
@@ -132,7 +132,7 @@ export function addCompose(
     ...poolers,
   ];
   addRestarts(layout, { dcs, proxies, poolers }, draft);
-  reportUnread(documents, used, layout, draft.notes);
+  reportServices(documents, used, layout, draft.notes);
   const mounted = [...new Set(used.flatMap(({ configFiles }) => configFiles))];
   if (mounted.length > 0)
     draft.notes.ignored(source, `mounted files, unless imported too: ${listOf(mounted)}`, 'none');

@@ -11,12 +11,10 @@ import { isFormula } from '../../postgres/guc/settings-formula.ts';
 import { CUT_OFF, isCutOffJson, looksLikeJson } from '../../scenario/document/json.ts';
 import { PASTED } from '../../scenario/document/pasted.ts';
 import { readYamlDocuments } from '../../scenario/document/yaml.ts';
-import type { Unread } from '../../scenario/unread.ts';
 import { type Draft, type DraftMap, isMap } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, type Place, positionAt, type SourceFile } from '../reader.ts';
 import { noteUnusable } from '../unread/facts.ts';
-import type { LeftoverKind } from '../unread/leftovers.ts';
 
 export type Scalar = string | number | boolean;
 
@@ -125,26 +123,9 @@ export function differingSettings(given: DraftMap, common: DraftMap, version: nu
   return own;
 }
 
-export interface CopyOptions {
-  /** Stands before each key in the notes, such as `spec.`. */
-  readonly prefix?: string;
-  /** The keys that the caller reads. */
-  readonly handled?: readonly string[];
-  /**
-   * The keys that change no drill, which are listed as ignored. Any other key that is not read
-   * gets a warning. Without this list, every such key counts as harmless.
-   */
-  readonly harmless?: readonly string[];
-  /** For keys that are not read but matter: the words that follow the key in its warning. */
-  readonly warned?: Readonly<Record<string, string>>;
-}
-
-/** Copies a tool's settings into the draft and remembers which keys were and were not taken. */
+/** Copies a tool's settings into the draft and remembers which were taken. */
 export class SettingsCopy {
-  readonly ignored: string[] = [];
-  readonly mapped: string[] = [];
-  /** The keys that are neither read nor known to be harmless. */
-  readonly unknown: string[] = [];
+  private readonly mapped = new Set<string>();
   private readonly draft: Draft;
   private readonly source: string;
 
@@ -153,31 +134,19 @@ export class SettingsCopy {
     this.source = source;
   }
 
-  /** Copies the keys that are `facts` to the section `to`. Keys in `handled` are the caller's. */
-  copy(
-    given: DraftMap,
-    facts: readonly SettingFact[],
-    to: readonly string[],
-    { prefix = '', handled = [], harmless, warned = {} }: CopyOptions = {},
-  ): void {
+  /**
+   * Copies the keys that are `facts` to the section `to`. The caller gives all others to
+   * `reportUnread`. `prefix` stands before each key in the notes, such as `spec.`.
+   */
+  copy(given: DraftMap, facts: readonly SettingFact[], to: readonly string[], prefix = ''): void {
     for (const [key, value] of Object.entries(given)) {
-      if (handled.includes(key) || value === null) continue;
       const fact = facts.find(({ name }) => name === key);
-      if (fact === undefined) {
-        if (Object.hasOwn(warned, key))
-          this.draft.notes.warning(this.source, `${prefix}${key} ${warned[key]}`, 'none');
-        else if (harmless?.includes(key) ?? true) this.ignored.push(prefix + key);
-        else this.unknown.push(prefix + key);
-      } else if (isScalar(value) && parseSetting(fact, value).ok) {
+      if (fact === undefined || value === null) continue;
+      if (isScalar(value) && parseSetting(fact, value).ok) {
         this.draft.set([...to, key], value);
-        this.mapped.push(key);
+        this.mapped.add(key);
       } else noteUnusable(this.draft.notes, this.source, prefix + key, 'invalid value');
     }
-  }
-
-  /** Records a key that is not read, and that could change the verdict of a drill. */
-  unread(unread: Unread): void {
-    this.draft.notes.unread(this.source, unread);
   }
 
   /** Hands PostgreSQL parameters to the draft. */
@@ -186,27 +155,9 @@ export class SettingsCopy {
       if (isScalar(value)) this.draft.setting(this.source, name, value);
   }
 
-  /** Writes one note on what was mapped and one on what was ignored. */
+  /** Writes one note on what was mapped. */
   report(tool: string): void {
-    const settings = this.mapped.length > 0 ? `: ${namesOf(this.mapped)}` : ' with its defaults';
-    this.draft.notes.mapped(this.source, tool + settings);
-    this.reportIgnored();
+    const names = listOf([...this.mapped], 20);
+    this.draft.notes.mapped(this.source, tool + (names ? `: ${names}` : ' with its defaults'));
   }
-
-  /** Lists the harmless keys, and warns of the unknown ones. With `kind`, those are leftovers. */
-  reportIgnored(kind?: LeftoverKind): void {
-    if (this.unknown.length > 0) {
-      const text = 'these keys are not read, and may change what a drill finds';
-      const what = `${text}: ${namesOf(this.unknown)}`;
-      const fix = 'if they do not, delete their entry in `unread`';
-      if (kind === undefined) this.draft.notes.warning(this.source, what, 'none');
-      else this.draft.notes.leftOver(this.source, { kind, name: 'keys', what, fix });
-    }
-    if (this.ignored.length > 0)
-      this.draft.notes.ignored(this.source, namesOf(this.ignored), 'none');
-  }
-}
-
-function namesOf(all: readonly string[]): string {
-  return listOf([...new Set(all)], 20);
 }

@@ -1,9 +1,13 @@
 /** Interprets the `listen` and `backend` sections of HAProxy's configuration. */
 import { readHaproxyLine, readServerOptions } from '../../routing/haproxy-keywords.ts';
 import { HAPROXY_FLAGS, HAPROXY_OF_SERVERS } from '../../routing/haproxy-settings.ts';
+import type { Effect } from '../../unmodelled/effects.ts';
+import { HAPROXY_BIND_KEYS, HAPROXY_SERVER_KEYS } from '../../unmodelled/haproxy.ts';
+import { FAILOVER, OF_PROXY } from '../../unmodelled/tool-rules.ts';
 import { type Address, addressesIn } from './addresses.ts';
 import { MOST_SERVERS, type ProxiedServer } from './cluster.ts';
 import type { ConfigLine, ConfigSection } from './haproxy-config.ts';
+import type { UnreadKey } from './unread-keys.ts';
 
 /** A `listen` section, or a `backend` with its `frontend`. */
 export interface ProxySection {
@@ -13,7 +17,7 @@ export interface ProxySection {
   readonly settings: Map<string, { readonly value: string | boolean; readonly line: ConfigLine }>;
   readonly servers: ProxiedServer[];
   /** The keywords that are not read, without their arguments. */
-  readonly unread: Set<string>;
+  readonly unread: UnreadKey[];
   readonly binds: Address[];
   readonly serverPorts: string[];
   /** The URI of the HTTP check; null if it has none. */
@@ -32,6 +36,9 @@ const PATRONI_PORTS = /^80(?:0[89]|1\d)$/;
 /** The lines that say how servers are checked, which decides whether a check knows their role. */
 const OF_CHECKS = /^(?:option (?:pgsql|tcp|external)-check|tcp-check|external-check)$/;
 const READ_OPTIONS = [...HAPROXY_FLAGS, 'port', 'addr', 'weight', 'backup', 'disabled'];
+/** The options of `bind` that take an argument. */
+const BIND_ARGUMENT =
+  /^(?:alpn|backlog|ca-file|ciphers\w*|cr[lt][\w-]*|interface|maxconn|name|ssl-m.*|verify)$/;
 
 /** Returns the proxies that are not disabled. */
 export function proxiesOf(sections: readonly ConfigSection[]): ProxySection[] {
@@ -44,7 +51,7 @@ export function proxiesOf(sections: readonly ConfigSection[]): ProxySection[] {
 function proxyOf(section: ConfigSection, sections: readonly ConfigSection[]): ProxySection {
   const { source, name } = section;
   const proxy: ProxySection = {
-    ...{ source, name, settings: new Map(), servers: [], unread: new Set(), check: null },
+    ...{ source, name, settings: new Map(), servers: [], unread: [], check: null },
     ...{ isHttp: false, isPostgres: false, hasPatroniPort: false, binds: [], serverPorts: [] },
     ...{ isChecked: false, hasScript: false, isDisabled: false },
   };
@@ -58,7 +65,7 @@ function proxyOf(section: ConfigSection, sections: readonly ConfigSection[]): Pr
   const ofClients = (frontend?.lines ?? []).filter(
     ({ words }) =>
       /^(?:bind|maxconn|timeout client) /.test(words.join(' ')) ||
-      (readHaproxyLine(words).kind === 'ignored' &&
+      (['ignored', 'unknown'].includes(readHaproxyLine(words).kind) &&
         !/^(?:mode|default_backend|http-check)$|^option [a-z]+-check$/.test(keywordOf(words))),
   );
   const rule = section.lines.findLast(({ words }) => /^http-check connect/.test(words.join(' ')));
@@ -74,7 +81,7 @@ function proxyOf(section: ConfigSection, sections: readonly ConfigSection[]): Pr
     else if (keyword === 'mode') proxy.isHttp = rest[0] === 'http';
     else if (keyword === 'disabled' || keyword === 'enabled')
       proxy.isDisabled = keyword === 'disabled';
-    else if (keyword === 'bind') proxy.binds.push(...addressesOf(rest[0] ?? ''));
+    else if (keyword === 'bind') addBind(proxy, line);
     else addLine(proxy, line);
   }
   if (proxy.check !== null) return proxy;
@@ -93,6 +100,19 @@ function addressesOf(list: string): Address[] {
   });
 }
 
+function addBind(
+  proxy: ProxySection,
+  { words: [, list = '', ...words], number }: ConfigLine,
+): void {
+  proxy.binds.push(...addressesOf(list));
+  for (let at = 0; at < words.length; at++) {
+    const option = words[at]!;
+    const value = BIND_ARGUMENT.test(option) ? words[++at] : undefined;
+    const name = HAPROXY_BIND_KEYS.has(option) ? `bind option ${option}` : `line ${number}`;
+    proxy.unread.push([name, HAPROXY_BIND_KEYS.effectOf(option, value)]);
+  }
+}
+
 function addLine(proxy: ProxySection, given: ConfigLine): void {
   // Patroni finds the name of its endpoint in a URI such as `OPTIONS/replica` too.
   const words = given.words.map((word) => word.replace(/^(?:OPTIONS|GET|HEAD)(?=\/)/, ''));
@@ -101,11 +121,18 @@ function addLine(proxy: ProxySection, given: ConfigLine): void {
     const name = line.name === 'maxconn' ? 'frontend.maxconn' : line.name;
     proxy.settings.set(name, { value: line.value, line: given });
   } else if (line.kind === 'check') proxy.check = line.uri;
-  else if (line.kind === 'unknown') proxy.unread.add(`line ${given.number}`);
-  else if (line.kind === 'ignored' && !OF_CHECKS.test(line.keyword)) proxy.unread.add(line.keyword);
+  // A line that begins with no keyword may be the rest of a password.
+  else if (line.kind === 'unknown') proxy.unread.push([`line ${given.number}`, line.effect]);
+  else if (line.kind === 'ignored' && !OF_CHECKS.test(line.keyword))
+    proxy.unread.push([line.keyword, line.effect]);
   // A TCP check can only learn the role by sending a query or a request.
   proxy.hasScript ||= /^(?:external-check command|tcp-check send)/.test(words.join(' '));
   if (words[1] === 'pgsql-check') proxy.isPostgres = true;
+}
+
+/** Returns the effect of a setting that one server has with another value than the rest. */
+function effectOfOwnValue(setting: string): Effect {
+  return setting === 'maxconn' ? OF_PROXY : FAILOVER;
 }
 
 /** The model has one set of server options, so those of the first server apply to all. */
@@ -129,9 +156,11 @@ function addServer(
   for (const [option, value] of options) {
     if (!HAPROXY_OF_SERVERS.includes(option)) {
       const isWord = /^[a-z][a-z2-]+$/.test(option);
-      if (isWord && !READ_OPTIONS.includes(option)) proxy.unread.add(`server option ${option}`);
+      if (isWord && !READ_OPTIONS.includes(option))
+        proxy.unread.push([`server option ${option}`, HAPROXY_SERVER_KEYS.effectOf(option, value)]);
     } else if (proxy.servers.length === 0) proxy.settings.set(option, { value, line });
-    else if (proxy.settings.get(option)?.value !== value) proxy.unread.add(`${option} of ${name}`);
+    else if (proxy.settings.get(option)?.value !== value)
+      proxy.unread.push([`${option} of ${name}`, effectOfOwnValue(option)]);
   }
   const written = options.get('weight') ?? '';
   const weight = /^\d{1,3}$/.test(written) ? Number(written) : null;

@@ -23,7 +23,8 @@ export function routeWithoutRoleCheck(draft: Draft, source: string, listed: read
   const what = `HAProxy does not check the servers' role, so ${effect}`;
   if (isPatroni) {
     // A drill in which the first backup happens to be promoted must not pass.
-    draft.notes.leftOver(source, { kind: 'outage', name: 'role_check', what, fix: FIX });
+    const kind = standbys.length > 0 ? 'outage' : 'delay';
+    draft.notes.leftOver(source, { kind, name: 'role_check', what, fix: FIX });
     const why = 'passes on every running server, as the check in haproxy.cfg does';
     draft.set(['haproxy', 'httpchk'], '/health', why);
     for (const name of draft.keys(['servers']))

@@ -1,8 +1,10 @@
 /** Reads HAProxy's files: the proxy for the primary, and the health check of that for replicas. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { schema as haproxySchema } from '../../components/haproxy/section.ts';
 import { parseCheck } from '../../ha/patroni/rest.ts';
 import { isPrimaryCheck } from '../../routing/haproxy-keywords.ts';
+import { HAPROXY_GLOBAL_KEYS } from '../../unmodelled/haproxy.ts';
 import type { Draft } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { type FactReader, ImportError } from '../reader.ts';
@@ -24,7 +26,6 @@ import {
   loadedSections,
   SECTION_KINDS,
 } from './haproxy-config.ts';
-import { HAPROXY_HARMLESS } from './haproxy-keys.ts';
 import { type ProxySection, proxiesOf } from './haproxy-proxies.ts';
 import { reportUnread } from './unread-keys.ts';
 
@@ -109,14 +110,15 @@ function addHaproxy(
     if (keyword === 'maxconn' || keyword === 'spread-checks')
       primary.settings.set(`global.${keyword}`, { value, line });
     else
-      primary.unread.add(
+      primary.unread.push([
         /^[a-z.][\w.-]*$/.test(keyword) ? `global ${keyword}` : `line ${line.number}`,
-      );
+        HAPROXY_GLOBAL_KEYS.effectOf(keyword, value),
+      ]);
   }
   const mapped = copySettings(primary, draft);
   notes.mapped(source, `HAProxy's ${primary.name}${mapped && `: ${mapped}`}`);
   if (replicas !== undefined) noteReplicas(replicas, primary, draft);
-  reportUnread(draft, source, primary.unread, HAPROXY_HARMLESS);
+  reportUnread(notes, source, primary.unread);
   const others = all.filter((each) => each !== primary && each !== replicas);
   if (others.length > 0)
     notes.ignored(source, `other proxies: ${listOf(others.map(({ name }) => name))}`, 'none');
@@ -132,7 +134,7 @@ function addHaproxy(
   } else noteCheck(primary, checksPatroni, draft);
   if (!primary.isChecked)
     notes.leftOver(source, {
-      kind: 'outage',
+      kind: 'delay',
       name: 'check',
       what: 'no server line has `check`, but the simulated HAProxy checks them',
     });
@@ -235,12 +237,10 @@ function noteReplicas(replicas: ProxySection, primary: ProxySection, draft: Draf
   if (balance !== undefined)
     copySettings({ ...replicas, settings: new Map([['balance', balance]]) }, draft);
   draft.notes.mapped(source, `${replicas.name} as haproxy.replica`);
-  reportUnread(
-    draft,
-    source,
-    [...replicas.unread].filter((key) => !primary.unread.has(key)),
-    HAPROXY_HARMLESS,
+  const own = replicas.unread.filter(
+    (key) => !primary.unread.some((other) => isDeepStrictEqual(key, other)),
   );
+  reportUnread(draft.notes, source, own);
   const unused = replicas.servers.filter(({ weight }) => weight === 0).map(({ name }) => name);
   const used = primary.servers.filter(({ name, weight }) => unused.includes(name) && weight !== 0);
   const differing = [...replicas.settings]

@@ -1,8 +1,11 @@
 /** Reads pgBackRest's configuration (pgBackRest Configuration Reference). */
 import { cloudOf } from '../../hardware/presets/clouds.ts';
+import { effectOfPgbackrestOption } from '../../unmodelled/pgbackrest.ts';
 import type { Draft } from '../draft.ts';
 import { listOf, Notes } from '../notes.ts';
 import type { FactReader, Place, SourceFile } from '../reader.ts';
+import { unreadOfEffect } from '../unread/leftovers.ts';
+import { reportUnread, type UnreadKey } from './unread-keys.ts';
 
 export interface Repository {
   /** The host that keeps it: empty for the database's own, and null for a cloud's storage. */
@@ -30,27 +33,25 @@ const RENAMED: readonly (readonly [RegExp, string])[] = [
   [/^archive-queue-max$/, 'archive-push-queue-max'],
   [/^retention-/, 'repo1-retention-'],
   [/^repo-/, 'repo1-'],
-  [/^(?:db|pg)-/, 'pg1-'],
+  [/^(?:db|pg)-(?!timeout|include|exclude)/, 'pg1-'],
   [/^db(?=\d)/, 'pg'],
 ];
 /** The host that has this file, if it backs up databases on other hosts. */
 const DEDICATED = 'the repository host';
 
-/** Options that are not modelled, with their values that matter and the effect of that. */
-const UNMODELLED: readonly (readonly [option: RegExp, value: RegExp, effect: string])[] = [
+/** The options whose gap has a warning of its own, with the effect that it describes. */
+const EXPLAINED: readonly (readonly [option: RegExp, effect: string])[] = [
   [
     /^archive-push-queue-max$/,
-    /./,
     'pgBackRest drops the WAL beyond this backlog, and a restore cannot pass the gap; the ' +
       'scenario keeps all WAL until it is archived',
   ],
   [
     /^repo\d+-retention-archive-type$/,
-    /^(?:diff|incr)$/,
     'WAL expires before the full backups, so a restore to a point in time reaches back less far',
   ],
-  [/^archive-check$/, /^n$/, 'a backup may lack the WAL that makes it consistent'],
-  [/^online$/, /^n$/, 'the backups need a stopped server'],
+  [/^archive-check$/, 'a backup may lack the WAL that makes it consistent'],
+  [/^online$/, 'the backups need a stopped server'],
 ];
 
 export const pgbackrestReader: FactReader<PgbackrestFile> = {
@@ -64,15 +65,16 @@ export const pgbackrestReader: FactReader<PgbackrestFile> = {
   read(file) {
     const notes = new Notes();
     const options = optionsOf(file, notes);
+    const unread: UnreadKey[] = [];
     for (const [name, value] of options) {
-      const rule = UNMODELLED.find(([option, given]) => option.test(name) && given.test(value));
-      if (rule)
-        notes.leftOver(file.name, {
-          kind: 'backup',
-          name,
-          what: `${name} is not simulated: ${rule[2]}`,
-        });
+      const effect = effectOfPgbackrestOption(name, value);
+      if (effect.gap === 'none') continue;
+      const why = EXPLAINED.find(([option]) => option.test(name))?.[1];
+      const what = `${name} is not simulated: ${why}`;
+      if (why === undefined) unread.push([name, effect]);
+      else notes.unread(file.name, unreadOfEffect(effect, { name, what }));
     }
+    reportUnread(notes, file.name, unread);
     if (options.get('archive-async') === 'y' || Number(options.get('process-max')) > 1) {
       const fix = 'set archive.throughput and backup.restore_throughput to the real rates';
       notes.ignored(file.name, `asynchronous and parallel transfers; ${fix}`, 'none');
@@ -110,7 +112,9 @@ function optionsOf({ name: source, text }: SourceFile, notes: Notes): Options {
   if (others.length > 0)
     notes.warning(source, `only the stanza ${stanza} is read, and not ${listOf(others)}`, 'none');
   const order = ['global', stanza].flatMap((each) =>
-    ['', ':archive-push', ':expire', ':backup'].map((command) => `${each}${command}`),
+    ['', ':archive-get', ':restore', ':archive-push', ':expire', ':backup'].map(
+      (command) => `${each}${command}`,
+    ),
   );
   return new Map(order.flatMap((section) => sections.get(section) ?? []));
 }

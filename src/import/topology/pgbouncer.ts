@@ -13,6 +13,7 @@ import {
 } from '../../components/pgbouncer-ini/syntax.ts';
 import { PGBOUNCER_FACTS } from '../../components/pgbouncer-settings.ts';
 import { parseSetting } from '../../postgres/guc/settings.ts';
+import { PGBOUNCER_KEYS } from '../../unmodelled/pgbouncer.ts';
 import type { Draft, DraftMap } from '../draft.ts';
 import { EACH, listOf } from '../notes.ts';
 import {
@@ -28,7 +29,7 @@ import { type Directory, primaryOf } from './cluster.ts';
 import { serverAt } from './locations.ts';
 import { placePooler } from './pooler-placement.ts';
 import type { Routes } from './routes/write-path.ts';
-import { type HarmlessKeys, reportUnread } from './unread-keys.ts';
+import { classified, reportUnread } from './unread-keys.ts';
 
 type Ini = PgbouncerIni<SourceFile>;
 
@@ -39,15 +40,12 @@ export interface PgbouncerFile extends Place {
 
 const FIRST_LINE = /^(?:\[(?:pgbouncer|databases|users|peers)\]|%include\s)/i;
 
-/**
- * The settings that affect performance or access but no drill (doc/config.md). Those for files,
- * logging and TLS are not listed at all, and any other that the model lacks gets a warning.
- */
-export const PGBOUNCER_HARMLESS: HarmlessKeys = [
-  ...['sbuf_loopcnt', 'max_packet_size', 'tcp_defer_accept', 'tcp_socket_buffer', 'disable_pqexec'],
-  ...['autodb_idle_timeout', 'pool_idle_timeout', 'suspend_timeout', 'scram_iterations'],
-  ...['track_extra_parameters', 'login_notify_message', 'connect_query'],
-];
+const ABSENT_INCLUDE: DeclaredGap = {
+  kind: 'queue',
+  name: 'include',
+  what: 'a file that pgbouncer.ini includes cannot be read',
+  fix: 'put it beside that file',
+};
 
 export const pgbouncerReader: FactReader<PgbouncerFile> = {
   kind: 'pgbouncer.ini',
@@ -79,7 +77,7 @@ export function mergePgbouncer(
     for (const [name, setting] of ini.settings) merged.settings.set(name, setting);
     for (const [name, entry] of ini.databases) merged.databases.set(name, entry);
     for (const [name, entry] of ini.users) merged.users.set(name, entry);
-    for (const each of ini.warnings) warn(draft, each, each.why, 'none');
+    for (const each of ini.warnings) warn(draft, each, each.why, ABSENT_INCLUDE);
   }
   for (const entry of merged.databases.values()) {
     const query = entry.get('connect_query');
@@ -175,14 +173,13 @@ function settingsOf(
   draft: Draft,
 ): DraftMap {
   const facts = new Map(PGBOUNCER_FACTS.map((fact) => [fact.name, fact]));
-  const { settings, unmodelled } = poolOf(ini, database, user, (name) => facts.has(name));
+  const { settings, others } = poolOf(ini, database, user, (name) => facts.has(name));
   const copied: DraftMap = {};
   for (const setting of settings.values()) {
     const { name, value } = setting;
     if (parseSetting(facts.get(name)!, value).ok) copied[name] = plainValue(value);
     else warn(draft, setting, `${name} is left out: unsupported value`, { kind: 'queue', name });
   }
-  const unread = unmodelled.map(({ name }) => name);
-  reportUnread(draft, source, unread, PGBOUNCER_HARMLESS);
+  reportUnread(draft.notes, source, classified(others, PGBOUNCER_KEYS));
   return copied;
 }

@@ -2,6 +2,7 @@
 
 import { plainValue } from '../../components/pgbouncer-ini/pool.ts';
 import { PGBOUNCER_FACTS } from '../../components/pgbouncer-settings.ts';
+import { PGBOUNCER_KEYS } from '../../unmodelled/pgbouncer.ts';
 import type { Draft, DraftMap } from '../draft.ts';
 import { EACH } from '../notes.ts';
 import type { Address } from './addresses.ts';
@@ -9,6 +10,7 @@ import { primaryOf } from './cluster.ts';
 import { SettingsCopy } from './documents.ts';
 import { placePooler } from './pooler-placement.ts';
 import type { Routes } from './routes/write-path.ts';
+import { classified, reportUnread } from './unread-keys.ts';
 
 const PATH = ['pgbouncer', 'main'];
 
@@ -50,6 +52,10 @@ export function addServicePooler(draft: Draft, pooler: ServicePooler, directory:
     copy.copy(Object.fromEntries(given), PGBOUNCER_FACTS, ['pgbouncer', name]);
   }
   copy.report('PgBouncer');
+  const unread = Object.entries(settings).filter(([key]) =>
+    PGBOUNCER_FACTS.every(({ name }) => name !== key),
+  );
+  reportUnread(draft.notes, source, classified(unread, PGBOUNCER_KEYS));
   if (sharesHost)
     draft.notes.guessed(
       source,

@@ -2,6 +2,10 @@
  * Reads vip-manager's YAML file, or the `VIP_` variables of its service. Source: vip-manager,
  * vipconfig/config.go and checker/etcd_leader_checker.go.
  */
+
+import { harmless } from '../../unmodelled/effects.ts';
+import { KeyTable } from '../../unmodelled/key-table.ts';
+import { ACCESS, ADDRESS, FAILOVER, LOGGING } from '../../unmodelled/tool-rules.ts';
 import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
 import { type FactReader, ImportError, type Place, type SourceFile } from '../reader.ts';
 import { addressesIn, isLocal, isSameHost } from './addresses.ts';
@@ -9,7 +13,7 @@ import { type Haproxy, hasService, type Member, managerOf } from './cluster.ts';
 import { documentsOf, isYamlWith, numberAt, textAt } from './documents.ts';
 import type { NamedVoter } from './patroni/voters.ts';
 import { addPrimaryAddress } from './primary-address.ts';
-import { type HarmlessKeys, reportUnread } from './unread-keys.ts';
+import { classified, reportUnread } from './unread-keys.ts';
 
 const YAML = /^(?:trigger-key|dcs-endpoints|dcs-type|iface|endpoint_type):/m;
 const VARIABLE = /^[ \t]*(?:export +)?VIP_([A-Z_]+)=["']?([^"'\s]*)/gm;
@@ -32,11 +36,12 @@ const READ = [
   'dcs-endpoints',
 ];
 
-export const VIP_MANAGER_HARMLESS: HarmlessKeys = [
-  ...['netmask', 'mask', 'interface', 'iface', 'etcd-*', 'consul-token', 'verbose'],
-  // An announcement is not lost.
-  ...['retry-num', 'retry-after'],
-];
+const VIP_MANAGER_KEYS = new KeyTable(FAILOVER, [
+  [ADDRESS, 'netmask mask interface iface'],
+  [ACCESS, 'etcd-* consul-token'],
+  [LOGGING, 'verbose'],
+  [harmless('a simulated announcement is not lost'), 'retry-num retry-after'],
+]);
 
 /** An estimate of the time that Hetzner's API takes to route a failover IP. */
 const API_TAKEOVER = '60s';
@@ -87,7 +92,10 @@ export function addVipManager(
     throw new ImportError(source, "follows Patroni's leader; give patroni.yml too");
   const interval = `${numberAt(given, 'interval') || 1000}ms`;
   if (given['interval'] !== undefined && !numberAt(given, 'interval'))
-    notes.warning(source, 'interval is left out: invalid value', 'none');
+    notes.warning(source, 'interval is left out: invalid value', {
+      kind: 'delay',
+      name: 'interval',
+    });
   const takeover = usesArp ? {} : { takeover: API_TAKEOVER };
   const asksPatroni = textAt(given, 'dcs-type') === 'patroni';
   const type = asksPatroni ? { 'dcs-type': 'patroni' } : {};
@@ -97,8 +105,8 @@ export function addVipManager(
     notes.guessed(source, text, 'address-takeover', ['vip', 'primary', 'takeover']);
   }
   if (!asksPatroni) checkLeaderKey(given, source, { members, folder }, draft);
-  const unread = Object.keys(given).filter((each) => !READ.includes(each));
-  reportUnread(draft, source, unread, VIP_MANAGER_HARMLESS);
+  const unread = Object.entries(given).filter(([key]) => !READ.includes(key));
+  reportUnread(notes, source, classified(unread, VIP_MANAGER_KEYS));
 }
 
 /** Names the members of etcd that vip-manager asks, unless that is the one on its own host. */
@@ -124,7 +132,7 @@ export function addDcsEndpoints(
   draft.set(['vip', 'primary', 'dcs-endpoints'], isKnown && names.length < count ? names : 'all');
   if (!isKnown && hosts.length < count)
     draft.notes.leftOver(source, {
-      kind: 'outage',
+      kind: 'delay',
       name: 'dcs-endpoints',
       what: 'dcs-endpoints has an address of no imported member, so vip-manager asks all members',
       fix: 'set vip.primary.dcs-endpoints to the members that it reaches',

@@ -1,6 +1,6 @@
 /** Tells which outcomes of a drill a setting of PostgreSQL or Patroni can change. */
 import { OUTCOMES, type Outcome } from '../../scenario/unread.ts';
-import type { LeftoverKind } from './leftovers.ts';
+import type { LeftoverKind, Reach } from './leftovers.ts';
 
 const DURABILITY = 'synchronous_(?:commit|standby_names|mode|mode_strict|node_count)';
 
@@ -22,6 +22,14 @@ export function outcomesOfSettings(text: string): Outcome[] {
   );
 }
 
+/** With one of these, commits can wait for a standby that does not exist. */
+const BLOCKING = /standby_names|mode_strict|node_count/i;
+
+/** Returns the reach of the settings named in `text`. Most matter only if something fails. */
+export function reachOfSettings(text: string): Reach {
+  return { affects: outcomesOfSettings(text), ...(!BLOCKING.test(text) && { when: 'faults' }) };
+}
+
 /** The settings that take effect when a standby is promoted, with their defaults. */
 const AFTER_PROMOTION: readonly (readonly [string, string, LeftoverKind])[] = [
   ['synchronous_standby_names', '', 'recovery'],
@@ -41,7 +49,7 @@ export function kindsOfStandbySettings(
   ofPrimary: Entries,
 ): LeftoverKind[] {
   const text = own.map(({ name, value }) => `${name}=${value}`).join('\n');
-  if (/^(?:fsync|full_page_writes)\W+(?:off|false|no|0)\b/im.test(text)) return ['hazard'];
+  if (/^(?:fsync|full_page_writes)\W+(?:off|false|no|0)\b/im.test(text)) return ['damage'];
   // A main file replaces the primary's, so a setting that it omits has its default.
   const isMain = /^postgres.*(?<!auto)\.conf$/.test(file);
   const kinds = AFTER_PROMOTION.filter(([name, fallback]) => {
@@ -49,7 +57,7 @@ export function kindsOfStandbySettings(
     const expected = valueIn(ofPrimary) ?? fallback;
     return String(valueIn(own) ?? (isMain ? fallback : expected)) !== String(expected);
   }).map(([, , kind]) => kind);
-  if (/^recovery_min_apply_delay\W+[1-9]/im.test(text)) kinds.push('outage');
+  if (/^recovery_min_apply_delay\W+[1-9]/im.test(text)) kinds.push('delay');
   return [...new Set(kinds)];
 }
 

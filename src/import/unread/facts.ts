@@ -1,25 +1,25 @@
 /** Describes the hooks and the settings that an import cannot read. */
-import { OUTCOMES, type Outcome, type Unread } from '../../scenario/unread.ts';
+import { OUTCOMES, type Unread } from '../../scenario/unread.ts';
 import type { Notes } from '../notes.ts';
-import { outcomesOfSettings } from './deciding-settings.ts';
+import { reachOfSettings } from './deciding-settings.ts';
 import { unreadLeftover } from './leftovers.ts';
 
 export const ADD_SHOW_CONFIG = 'add the output of `patronictl show-config` to the imported files';
 export const ADD_SHOW_ALL = 'add the output of `psql --csv -c "SHOW ALL"` to the imported files';
 
 /** Describes a source of PostgreSQL's settings, for which the server's own list can stand in. */
-export function unreadSettings(
-  name: string,
-  what: string,
-  affects: readonly Outcome[] = OUTCOMES,
-): Unread {
-  return { name, what, affects, fix: ADD_SHOW_ALL, shownBy: 'server' };
+export function unreadSettings(name: string, what: string): Unread {
+  return { name, what, affects: OUTCOMES, fix: ADD_SHOW_ALL, shownBy: 'server' };
 }
 
 /** Describes a program that runs during a failover. None can save an unreplicated commit. */
 export function unreadHook(name: string, what: string, section: string): Unread {
-  const fix = `describe its effect in the scenario (${section}) and delete its entry in \`unread\``;
-  return unreadLeftover({ kind: 'promotion', name, what, fix });
+  return unreadLeftover({ kind: 'promotion', name, what, fix: hookFix(section) });
+}
+
+/** Says how to supply what a hook does, given the sections that can describe it. */
+export function hookFix(section: string): string {
+  return `describe its effect in the scenario (${section}) and delete its entry in \`unread\``;
 }
 
 const WEAKER_COMMIT = /synchronous_commit\W*?(?:=|%3D|,|\sTO\s)(?!\W*(?:on|true|remote_apply)\b)/i;
@@ -45,8 +45,8 @@ export function noteSettings(
   text: string,
   unread: Omit<Unread, 'affects'>,
 ): void {
-  const affects = outcomesOfSettings(text);
-  if (affects.length === 0)
+  const reach = reachOfSettings(text);
+  if (reach.affects.length === 0)
     notes.warning(source, unread.what, { kind: 'tuning', name: unread.name, fix: unread.fix });
-  else notes.unread(source, { ...unread, affects });
+  else notes.unread(source, { ...unread, ...reach });
 }

@@ -1,8 +1,9 @@
 /** The rule for all that an import leaves over: its kind tells which verdicts it could change. */
 import { LOAD_OUTCOMES, OUTCOMES, type Unread } from '../../scenario/unread.ts';
-import type { GapEffect, GapKind } from '../../unmodelled/effects.ts';
+import type { Effect, GapEffect, GapKind } from '../../unmodelled/effects.ts';
 
-type Reach = Pick<Unread, 'affects' | 'improves' | 'when' | 'workload'>;
+/** The verdicts that an entry of `unread` can change. */
+export type Reach = Pick<Unread, 'affects' | 'improves' | 'when' | 'workload'>;
 
 /** Only synchronous replication keeps a failover from losing commits, so few kinds improve that. */
 const REACH = {
@@ -14,7 +15,11 @@ const REACH = {
   route: { affects: ['downtime'] },
   /** A probe, a restart rule or a part of the DCS, which decides how soon writes resume. */
   recovery: { affects: ['downtime'], when: 'faults' },
-  /** Something that may stop writes, and is not counted on to shorten an outage. */
+  /** Something that can only lengthen the outage after a failure. */
+  delay: { affects: ['downtime'], improves: [], when: 'faults' },
+  /** Something that can only make a failure do more harm, of any kind. */
+  damage: { affects: OUTCOMES, improves: [], when: 'faults' },
+  /** Something that may stop writes even while nothing fails, and shortens no outage. */
   outage: { affects: ['downtime'], improves: [] },
   /** Something that can only weaken the commits of a session. */
   session: { affects: ['loss'], improves: [] },
@@ -90,19 +95,27 @@ const OF_GAPS: Readonly<Record<GapKind, Reach>> = {
   lag: { affects: ['lag'] },
   space: REACH.slot,
   cost: { affects: [] },
-  delay: { ...REACH.recovery, improves: [] },
+  delay: REACH.delay,
   failover: REACH.recovery,
   durability: REACH.session,
   management: REACH.promotion,
-  corruption: { ...REACH.hazard, when: 'faults' },
+  corruption: REACH.damage,
+  restore: REACH.backup,
   wiring: REACH.route,
   anything: { affects: [...OUTCOMES, ...LOAD_OUTCOMES.filter((each) => each !== 'plan')] },
 };
 
+/** Returns the reach of an effect in a `KeyTable`; null if it is harmless. */
+export function reachOfEffect(effect: Effect): Reach | null {
+  if (effect.gap === 'none') return null;
+  const { gap, when } = effect;
+  return { ...OF_GAPS[gap], ...(when && { when: when.quantity, above: when.above }) };
+}
+
 /** Returns the entry of the scenario's `unread` section for a key that a `KeyTable` calls a gap. */
 export function unreadOfEffect(
-  { gap, when }: GapEffect,
+  effect: GapEffect,
   { fix = DESCRIBE, ...key }: Omit<Leftover, 'kind'>,
 ): Unread {
-  return { ...key, ...OF_GAPS[gap], ...(when && { when: when.quantity, above: when.above }), fix };
+  return { ...key, ...reachOfEffect(effect)!, fix };
 }

@@ -1,7 +1,7 @@
 /** Finds the settings that a script, a template or SQL changes and that decide a drill. */
-import { OUTCOMES, type Unread } from '../../scenario/unread.ts';
+import type { Unread } from '../../scenario/unread.ts';
 import { listOf } from '../notes.ts';
-import { DECIDING_NAMES, outcomesOfSettings } from './deciding-settings.ts';
+import { DECIDING_NAMES, reachOfSettings } from './deciding-settings.ts';
 import { ADD_SHOW_CONFIG, unreadSettings } from './facts.ts';
 
 const COMMENT = /^[ \t]*(?:#|--\s).*/gm;
@@ -44,7 +44,7 @@ export function changesInSql(name: string, text: string): Unread[] {
       setting: /^[\\"]*(\w*)/.exec(change)![1]!.toLowerCase(),
     }));
   if (changes.some(({ isGlobal, setting }) => isGlobal && ['', 'all'].includes(setting)))
-    return [unreadSettings(name, `${name} runs an ALTER SYSTEM that was not read`, OUTCOMES)];
+    return [unreadSettings(name, `${name} runs an ALTER SYSTEM that was not read`)];
   const deciding = changes.filter(({ setting }) =>
     new RegExp(`^(?:${DECIDING_NAMES})$`).test(setting),
   );
@@ -76,7 +76,7 @@ export function changesInScript(name: string, text: string): Unread[] {
 function changeOf(name: string, settings: readonly string[]): Unread[] {
   if (settings.length === 0) return [];
   const what = `${name} sets ${listOf([...new Set(settings)], 3)} in a way that was not read`;
-  const unread = unreadSettings(name, what, outcomesOfSettings(settings.join()));
+  const unread = { ...unreadSettings(name, what), ...reachOfSettings(settings.join()) };
   // Only synchronous replication keeps a failover from losing commits.
   if (settings.some((each) => /^synchronous_(?!commit)/.test(each))) return [unread];
   return [{ ...unread, improves: unread.affects.filter((each) => each !== 'loss') }];

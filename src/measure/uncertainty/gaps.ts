@@ -68,6 +68,8 @@ const EFFECTS = {
     direction: 'optimistic',
     needsFault: true,
   },
+  /** Real backups restore less, or more slowly. */
+  restore: { concerns: [...OF_COMMITS, 'recovery'], direction: 'optimistic', needsFault: true },
   /** The real cluster is wired in another way, so it may be down even without a fault. */
   wiring: { concerns: OF_FAILOVERS, direction: 'optimistic' },
   /** What is missing could be any setting or event. */

@@ -1,5 +1,15 @@
 /** The fields of DBInstance and DBCluster (Amazon RDS API Reference), and of their resources. */
-import { type FieldList, NOT_RUNNING } from '../cloud-fields.ts';
+
+import { harmless } from '../../../unmodelled/effects.ts';
+import { ADDRESS, CREATION, LOGGING } from '../../../unmodelled/tool-rules.ts';
+import {
+  type FieldList,
+  fieldTable,
+  NOT_RUNNING,
+  OTHER_ENGINE,
+  PROVISIONING,
+  REPORTS,
+} from '../cloud-fields.ts';
 
 const PENDING = `MultiAZ BackupRetentionPeriod DBInstanceClass AllocatedStorage StorageType Iops
   StorageThroughput EngineVersion DedicatedLogVolume`;
@@ -13,12 +23,30 @@ export const RDS_FIELDS: FieldList = {
     ReplicationSourceIdentifier ServerlessV2ScalingConfiguration ScalingConfigurationInfo
     scaling_configuration BackupRetentionPeriod DBInstanceAutomatedBackupsReplications
     MaxAllocatedStorage`,
-  harmless: `PreferredBackupWindow backup_window delete_automated_backups HostedZoneId Timezone
-    OptionGroupMemberships DBClusterOptionGroupMemberships ActivityStreamStatus EngineMode Capacity
-    ActivityStreamPolicyStatus PerformanceInsightsRetentionPeriod EngineLifecycleSupport ReplicaMode
-    apply_immediately skip_final_snapshot blue_green_update restore_to_point_in_time s3_import
-    CrossAccountClone GlobalWriteForwardingRequested source_region force_destroy AutomationMode
-    MultiTenant ListenerEndpoint ServerlessV2PlatformVersion PercentProgress`,
+  table: fieldTable(
+    [
+      harmless('it only says when the daily backup is taken'),
+      'PreferredBackupWindow backup_window',
+    ],
+    [ADDRESS, 'HostedZoneId ListenerEndpoint InternetAccessGatewayEnabled'],
+    [
+      OTHER_ENGINE,
+      `Timezone OptionGroupMemberships DBClusterOptionGroupMemberships ReplicaMode AutomationMode
+      MultiTenant Backtrack* RdsCustomClusterConfiguration`,
+    ],
+    [LOGGING, 'ActivityStreamStatus ActivityStreamPolicyStatus PerformanceInsightsRetentionPeriod'],
+    [
+      REPORTS,
+      `EngineMode Capacity GlobalWriteForwardingRequested ServerlessV2PlatformVersion
+      PercentProgress StorageVolumeStatus StorageOperation* IsStorageConfigUpgradeAvailable`,
+    ],
+    [
+      PROVISIONING,
+      `apply_immediately skip_final_snapshot blue_green_update delete_automated_backups
+      force_destroy EngineLifecycleSupport`,
+    ],
+    [CREATION, 'restore_to_point_in_time s3_import CrossAccountClone source_region'],
+  ),
   warned: [
     {
       paths: 'DBInstanceStatus Status',
@@ -36,6 +64,7 @@ export const RDS_FIELDS: FieldList = {
       paths: PENDING.replaceAll(/\w+/g, 'PendingModifiedValues.$&'),
       usual: /^$/,
       says: 'is a change that has not been applied; the scenario has the present value',
+      kind: 'none',
     },
     {
       paths: `DBParameterGroups.ParameterApplyStatus
@@ -45,8 +74,14 @@ export const RDS_FIELDS: FieldList = {
       kind: 'hazard',
     },
     {
-      paths: 'DedicatedLogVolume AdditionalStorageVolumes ProcessorFeatures',
-      says: 'is not simulated: the server has one volume, and the cores of its class',
+      paths: 'DedicatedLogVolume AdditionalStorageVolumes',
+      says: 'is not simulated: the server has one volume',
+      kind: 'none',
+    },
+    {
+      paths: 'ProcessorFeatures',
+      says: 'is not simulated: the server has the cores of its class',
+      kind: 'tuning',
     },
     {
       paths: 'AwsBackupRecoveryPointArn',
@@ -63,15 +98,18 @@ export const RDS_FIELDS: FieldList = {
       paths: `CustomEndpoints GlobalWriteForwardingStatus LocalWriteForwardingStatus
         enable_global_write_forwarding enable_local_write_forwarding`,
       says: "is not simulated: clients use the cluster's own endpoints",
+      kind: 'none',
     },
     {
       paths: 'ServerlessV2ScalingConfiguration.SecondsUntilAutoPause',
       says: 'is not simulated: an idle server never pauses',
+      kind: 'none',
     },
     {
       paths: 'ClusterScalabilityType LimitlessDatabase.Status',
       usual: /^(?:standard|disabled|not-in-use)$/,
       says: 'shows Aurora Limitless, whose shards are not simulated',
+      kind: 'shards',
     },
   ],
 };

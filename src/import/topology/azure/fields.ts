@@ -1,19 +1,23 @@
-/** The fields of a flexible server, as Azure's API and Terraform name them. */
-import { type FieldList, NOT_RUNNING } from '../cloud-fields.ts';
+import { NAME } from '../../../unmodelled/tool-rules.ts';
+import { type FieldList, fieldTable, NOT_RUNNING, REPORTS } from '../cloud-fields.ts';
 
 export const AZURE_FIELDS: FieldList = {
-  blocks: 'backup',
+  blocks: 'backup sku storage highAvailability',
   read: `properties sku location availabilityZone zone cluster replicationRole storage_mb
     storage_tier storage_iops storage_throughput backupRetentionDays geoRedundantBackup createMode
-    geo_redundant_backup_enabled storage auto_grow_enabled`,
-  harmless: 'replicaCapacity resourceGroup systemData',
+    geo_redundant_backup_enabled auto_grow_enabled tier storageSizeGb autoGrow iops throughput
+    mode standbyAvailabilityZone`,
+  table: fieldTable(
+    [REPORTS, 'replicaCapacity systemData'],
+    [NAME, 'resourceGroup private_dns_zone_id'],
+  ),
   warned: [
     { paths: 'state', usual: /^Ready$/i, says: NOT_RUNNING, kind: 'outage' },
     {
       paths: 'highAvailability.state',
       usual: /^(?:Healthy|NotEnabled)$/i,
       says: 'shows that the standby cannot take over now, but it is drilled as if it could',
-      kind: 'hazard',
+      kind: 'damage',
     },
     {
       paths: 'replica.replicationState',

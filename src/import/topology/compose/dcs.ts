@@ -1,9 +1,11 @@
 /** The members of the DCS among the services of a Compose file. */
 import { ETCD_FACTS } from '../../../ha/stores/etcd.ts';
 import { parseSetting } from '../../../postgres/guc/settings.ts';
+import { ETCD_KEYS } from '../../../unmodelled/dcs.ts';
 import type { Draft, DraftMap } from '../../draft.ts';
 import { listOf } from '../../notes.ts';
 import { MOST_SERVERS, type PlatformDcs } from '../cluster.ts';
+import { classified, reportUnread, type UnreadKey } from '../unread-keys.ts';
 import { optionOf } from './commands.ts';
 import { hostOf } from './mentions.ts';
 import type { DcsRole, Service } from './services.ts';
@@ -47,11 +49,12 @@ export function readDcs(
     const value = etcdOption(members[0]!, fact.name);
     if (value !== undefined && parseSetting(fact, value).ok) settings[fact.name] = value;
   }
+  if (kind === 'etcd') reportUnread(draft.notes, source, members.flatMap(unreadFlagsOf));
   const relays = all.filter(isRelay).map(({ name }) => name);
   if (relays.length > 0) {
     const harm = 'a Patroni that reaches the DCS only through one loses it when that stops';
     draft.notes.leftOver(source, {
-      kind: 'outage',
+      kind: 'delay',
       name: 'relays',
       what: `${listOf(relays)} only relay to ${kind}, and are left out; ${harm}`,
     });
@@ -78,6 +81,18 @@ function isRelay({ role, command, environment }: Service): boolean {
   if (role !== 'consul') return false;
   const text = `${command.join(' ')} ${environment.get('CONSUL_LOCAL_CONFIG') ?? ''}`;
   return /-join\b/.test(text) && !/(?:^| )-+(?:server|dev|config-)|"server":\s*true/.test(text);
+}
+
+function unreadFlagsOf({ command }: Service): UnreadKey[] {
+  // The options before the program's name belong to a shell.
+  const words = command.slice(command.findLastIndex((word) => /(?:^|\/)etcd$/.test(word)) + 1);
+  const flags = words.flatMap((word, index) => {
+    const [, name, own] = /^--?([a-z][a-z\d-]{2,})(?:=(.*))?$/.exec(word) ?? [];
+    const next = words[index + 1] ?? '-';
+    const isUnread = name !== undefined && ETCD_FACTS.every((fact) => fact.name !== name);
+    return isUnread ? [[name, own ?? (next.startsWith('-') ? 'true' : next)] as const] : [];
+  });
+  return classified(flags, ETCD_KEYS, '--');
 }
 
 function etcdOption({ command, environment }: Service, name: string): string | undefined {

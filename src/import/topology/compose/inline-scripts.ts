@@ -1,5 +1,5 @@
 /** Reports the settings that commands, hooks and texts inside a Compose file change. */
-import { OUTCOMES, type Unread } from '../../../scenario/unread.ts';
+import type { Unread } from '../../../scenario/unread.ts';
 import type { Notes } from '../../notes.ts';
 import { unreadSettings, weakerCommits } from '../../unread/facts.ts';
 import { scheduledDumps } from '../../unread/jobs.ts';
@@ -61,7 +61,7 @@ function changesOf({ name }: Service, text: string): Unread[] {
 
 function absentScripts({ name: server, contents }: Service): Unread[] {
   return (contents?.absentScripts ?? []).map((name) => ({
-    ...unreadSettings(name, `${server} runs ${name}, which cannot be read`, OUTCOMES),
+    ...unreadSettings(name, `${server} runs ${name}, which cannot be read`),
     improves: [],
   }));
 }

@@ -53,7 +53,7 @@ export function readRepmgr(primary: Service, layout: Layout, draft: Draft): Serv
   if (!hasRepmgrImage(primary)) {
     const text = `the image of ${primary.name} is taken to run repmgrd`;
     draft.notes.leftOver(source, {
-      kind: 'outage',
+      kind: 'delay',
       name: 'repmgrd',
       what: `${text}, since it has the variables of Bitnami's image`,
       fix: 'if it does, delete this entry in `unread`',
@@ -96,7 +96,7 @@ function reportFirstStart(primary: Service, { source, servers }: Layout, { notes
   // While it lasts, the loss of a standby that cannot be spared blocks all commits.
   const hasSpare = servers.size - 1 > count;
   notes.leftOver(source, {
-    kind: hasSpare ? 'session' : 'hazard',
+    kind: hasSpare ? 'session' : 'damage',
     name: 'NUM_SYNCHRONOUS_REPLICAS',
     what:
       "Bitnami's repmgr image applies POSTGRESQL_NUM_SYNCHRONOUS_REPLICAS only until the first " +

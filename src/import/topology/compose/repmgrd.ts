@@ -40,7 +40,7 @@ export function checkRepmgrd({ servers, source }: Layout, draft: Draft): void {
   const effect = isManual ? 'so failover is manual' : 'although it is taken to run';
   draft.notes.leftOver(source, {
     // If a person starts it, a failover can lose commits.
-    kind: isManual ? 'hazard' : 'outage',
+    kind: isManual ? 'damage' : 'delay',
     name: 'repmgrd',
     what: `no command or script that was read starts repmgrd on ${names}, ${effect}`,
     fix: "start repmgrd in the container's command or entry script",

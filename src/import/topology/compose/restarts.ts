@@ -61,7 +61,7 @@ function reportLimits(all: readonly Service[], layout: Layout, draft: Draft): vo
   if (onFailure.length > 0) {
     const effect = 'does not start a container after an orderly reboot, which is not simulated';
     notes.warning(source, `${namesOf(onFailure)}: on-failure ${effect}`, {
-      kind: 'outage',
+      kind: 'delay',
       name: 'on_failure',
     });
   }
@@ -69,7 +69,7 @@ function reportLimits(all: readonly Service[], layout: Layout, draft: Draft): vo
   const limited = all.filter((each) => /:[1-9]/.test(policyOf(each)));
   if (limited.length > 0) {
     const what = `the limit on the restarts of ${namesOf(limited)} is not simulated`;
-    notes.leftOver(source, { name: 'restart', what, kind: 'outage', fix });
+    notes.leftOver(source, { name: 'restart', what, kind: 'delay', fix });
   }
   const nodes = draft.get(['repmgr']) ? [...servers.values()].filter(isBitnami) : [];
   if (nodes.length < 2) return;
@@ -82,7 +82,7 @@ function reportLimits(all: readonly Service[], layout: Layout, draft: Draft): vo
     notes.leftOver(source, {
       name: 'degraded_monitoring_timeout',
       what,
-      kind: 'outage',
+      kind: 'delay',
       fix,
     });
 }

@@ -88,7 +88,7 @@ export function reportStorage(
   const effect = 'is lost with the container, but the scenario keeps it on disk';
   if (inMemory.length > 0)
     notes.leftOver(source, {
-      kind: all.some((each) => inMemory.includes(each)) ? 'hazard' : 'outage',
+      kind: all.some((each) => inMemory.includes(each)) ? 'damage' : 'delay',
       name: 'tmpfs',
       what: `${listOf(inMemory.map(({ name }) => name))}: the data is in tmpfs and ${effect}`,
       fix: 'mount a volume at the data directory',

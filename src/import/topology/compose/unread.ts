@@ -5,39 +5,18 @@ import type { Notes } from '../../notes.ts';
 import { listOf } from '../../notes.ts';
 import type { LeftoverKind } from '../../unread/leftovers.ts';
 import { imageParts } from '../containers.ts';
-import { at, mapAt, textAt } from '../documents.ts';
+import { at, textAt } from '../documents.ts';
+import { reportUnread } from '../unread-keys.ts';
+import { reportImageVersion } from '../versions.ts';
 import { clientAddresses } from './clients.ts';
+import { unreadOfFile, unreadOfService } from './keys.ts';
 import type { Layout } from './machines.ts';
 import type { ComposeDocument } from './project.ts';
 import type { Service } from './services.ts';
 import { reportUnresolved } from './unresolved.ts';
 
-const READ = `image build command entrypoint environment volumes configs ports expose profiles
-  hostname container_name networks depends_on deploy scale cpus cpu_count mem_limit restart
-  env_file extends`;
-
-/** These concern names, access, logs or the first start, so they change no drill. */
-const HARMLESS = `annotations attach cap_add cap_drop cgroup cgroup_parent credential_spec develop
-  device_cgroup_rules dns dns_opt dns_search domainname external_links extra_hosts gpus group_add
-  init ipc isolation label_file labels links logging mac_address mem_reservation network_mode pid
-  platform post_start privileged pull_policy read_only runtime secrets security_opt shm_size
-  stdin_open tty user userns_mode uts volumes_from working_dir`;
-
-const SETTLED: ReadonlySet<string> = new Set(`${READ} ${HARMLESS}`.split(/\s+/));
-
-/** Keys that are not read, with the effect of that. */
-const EFFECTS: readonly (readonly [RegExp, string])[] = [
-  [/^(?:stop_signal|stop_grace_period|pre_stop)$/, 'a restart is drilled as a fast shutdown'],
-  [/^devices$/, "a watchdog counts only if Patroni's configuration also asks for it"],
-  [/^sysctls$/, "the kernel's settings, such as TCP keepalives, keep their defaults"],
-  [/^(?:cpu|mem|oom_|blkio_|pids_|storage_opt|ulimits)/, 'the model does not have that limit'],
-];
-
-/** The limits that slow a container even on an idle host. */
-const THROTTLES = /^(?:cpu_quota|cpu_percent|cpuset|blkio_config)$/;
-
 /** `used` are the services that the scenario has. */
-export function reportUnread(
+export function reportServices(
   documents: readonly ComposeDocument[],
   used: readonly Service[],
   { source, isSwarm }: Layout,
@@ -56,6 +35,17 @@ export function reportUnread(
     if (kind === undefined) notes.warning(source, what, 'none');
     else notes.leftOver(source, { kind, name: names[0]!, what });
   }
+  const keys = [
+    ...documents.flatMap(({ values }) => unreadOfFile(values)),
+    ...used.flatMap(unreadOfService),
+  ];
+  // A Compose file has too many harmless keys to list.
+  reportUnread(
+    notes,
+    source,
+    keys.filter(([, { gap }]) => gap !== 'none'),
+  );
+  for (const { image, build } of used) reportImageVersion(build?.base ?? image, source, notes);
   reportUnresolved(documents, used, source, notes);
 }
 
@@ -122,7 +112,7 @@ export function reportUnused(used: readonly Service[], layout: Layout, notes: No
   if (isUnrelated) notes.warning(layout.source, what, 'none');
   else
     notes.leftOver(layout.source, {
-      kind: hasServer ? 'member' : 'outage',
+      kind: hasServer ? 'member' : 'delay',
       name: 'services',
       what,
     });
@@ -132,12 +122,6 @@ export function reportUnused(used: readonly Service[], layout: Layout, notes: No
 type Finding = [text: string, kind?: LeftoverKind];
 
 function findingsOf({ given, isRedefined, role }: Service, isSwarm: boolean): Finding[] {
-  const unread = Object.keys(mapAt(given)).flatMap((key): Finding[] => {
-    if (SETTLED.has(key) || /^(?:x-|tmpfs$|healthcheck$)/.test(key)) return [];
-    const effect = EFFECTS.find(([keys]) => keys.test(key))?.[1] ?? 'it is not a known key';
-    const text = `${key} is not read; ${effect}`;
-    return [THROTTLES.test(key) ? [text, 'tuning'] : [text]];
-  });
   const count = textAt(given, 'deploy', 'replicas') || textAt(given, 'scale');
   const isServer = role === 'postgres' || role === 'patroni';
   const cases: [boolean, ...Finding][] = [
@@ -158,5 +142,5 @@ function findingsOf({ given, isRedefined, role }: Service, isSwarm: boolean): Fi
       'recovery',
     ],
   ];
-  return [...unread, ...cases.flatMap(([applies, ...finding]) => (applies ? [finding] : []))];
+  return cases.flatMap(([applies, ...finding]) => (applies ? [finding] : []));
 }

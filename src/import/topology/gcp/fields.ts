@@ -1,5 +1,16 @@
 /** The fields of Cloud SQL's and AlloyDB's resources, as their APIs and Terraform name them. */
-import { type FieldList, NOT_RUNNING } from '../cloud-fields.ts';
+
+import { harmless } from '../../../unmodelled/effects.ts';
+import { ACCESS, CREATION } from '../../../unmodelled/tool-rules.ts';
+import {
+  ADD_ON,
+  type FieldList,
+  fieldTable,
+  NOT_RUNNING,
+  OTHER_ENGINE,
+  PROVISIONING,
+  REPORTS,
+} from '../cloud-fields.ts';
 
 export const CLOUD_SQL_FIELDS: FieldList = {
   blocks: 'settings settings.backupConfiguration',
@@ -8,12 +19,28 @@ export const CLOUD_SQL_FIELDS: FieldList = {
     dataCacheConfig connectionPoolConfig enabled backupTier backupRetentionSettings location
     pointInTimeRecoveryEnabled transactionLogRetentionDays dataDiskProvisionedIops
     dataDiskProvisionedThroughput storageAutoResizeLimit disk_autoresize_limit`,
-  harmless: `pricingPlan replicationType connectorEnforcement collation timeZone geminiConfig nodes
-    availableMaintenanceVersions transactionalLogStorageState replicationLogArchivingEnabled clone
-    binaryLogEnabled crashSafeReplicationEnabled satisfiesPzs satisfiesPzi currentDiskSize
-    maxDiskSize retainBackupsOnDelete finalBackupConfig restore_backup_context
-    enableDataplexIntegration enableGoogleMlIntegration authorizedGaeApplications
-    includeReplicasForMajorVersionUpgrade`,
+  table: fieldTable(
+    [harmless('it only says how the service is billed'), 'pricingPlan'],
+    [ACCESS, 'connectorEnforcement authorizedGaeApplications dataApiAccess'],
+    [
+      OTHER_ENGINE,
+      `replicationType collation timeZone binaryLogEnabled crashSafeReplicationEnabled
+      entraidConfig performanceCaptureConfig acceleratedReplicaMode`,
+    ],
+    [ADD_ON, 'geminiConfig enableDataplexIntegration enableGoogleMlIntegration databaseCenter*'],
+    [
+      REPORTS,
+      `nodes availableMaintenanceVersions transactionalLogStorageState currentDiskSize maxDiskSize
+      replicationLogArchivingEnabled satisfiesPzs satisfiesPzi deploymentInfo diskEncryptionStatus
+      effective_availability_type`,
+    ],
+    [
+      PROVISIONING,
+      `retainBackupsOnDelete finalBackupConfig includeReplicasForMajorVersionUpgrade
+      switchTransactionLogs*`,
+    ],
+    [CREATION, 'clone restore_backup_context'],
+  ),
   warned: [
     { paths: 'state', usual: /^RUNNABLE$/, says: NOT_RUNNING, kind: 'outage' },
     { paths: 'settings.activationPolicy', usual: /^ALWAYS$/, says: NOT_RUNNING, kind: 'outage' },
@@ -26,7 +53,7 @@ export const CLOUD_SQL_FIELDS: FieldList = {
       paths: 'failoverReplica.available',
       usual: /^true$/,
       says: 'shows that the standby cannot take over now, but it is drilled as if it could',
-      kind: 'hazard',
+      kind: 'damage',
     },
     {
       paths: 'settings.databaseReplicationEnabled',
@@ -38,21 +65,36 @@ export const CLOUD_SQL_FIELDS: FieldList = {
       paths: `replicationCluster.failoverDrReplicaName replicaConfiguration.failoverTarget
         settings.replicationLagMaxSeconds`,
       says: 'is not simulated: a read replica is never promoted or recreated',
+      kind: 'none',
     },
     {
       paths: 'settings.advancedMachineFeatures settings.readPoolAutoScaleConfig.enabled',
       says: 'is not read; the servers keep their number, and the vCPUs of their tier',
+      kind: 'tuning',
     },
-    { paths: 'onPremisesConfiguration', says: 'names an external server, which is not imported' },
+    {
+      paths: 'onPremisesConfiguration',
+      says: 'names an external server, which is not imported',
+      kind: 'none',
+    },
   ],
 };
 
 export const ALLOYDB_FIELDS: FieldList = {
-  read: `availabilityType gceZone writableNode nodes machineConfig readPoolConfig databaseFlags
-    cluster location continuousBackupConfig automatedBackupPolicy`,
-  harmless: `reconciling clientConnectionConfig satisfiesPzs geminiConfig continuousBackupInfo
-    initialUser backupSource migrationSource restore_backup_source restore_continuous_backup_source
-    trialMetadata cloudsqlBackupRunSource dataplexConfig skip_await_major_version_upgrade`,
+  blocks: 'machineConfig readPoolConfig continuousBackupConfig',
+  read: `availabilityType gceZone writableNode nodes databaseFlags cluster location cpuCount
+    nodeCount enabled recoveryWindowDays automatedBackupPolicy`,
+  table: fieldTable(
+    [REPORTS, 'reconciling satisfiesPzs continuousBackupInfo trialMetadata backupdrInfo'],
+    [ACCESS, 'clientConnectionConfig dataApiAccess'],
+    [ADD_ON, 'geminiConfig dataplexConfig'],
+    [
+      CREATION,
+      `initialUser backupSource migrationSource restore_backup_source cloudsqlBackupRunSource
+      restore_continuous_backup_source backupdrBackupSource`,
+    ],
+    [PROVISIONING, 'skip_await_major_version_upgrade'],
+  ),
   warned: [
     { paths: 'state', usual: /^READY$/, says: NOT_RUNNING, kind: 'outage' },
     {
@@ -69,6 +111,7 @@ export const ALLOYDB_FIELDS: FieldList = {
     {
       paths: 'primaryConfig.secondaryClusterNames secondaryConfig',
       says: 'shows replication between regions, which is not imported',
+      kind: 'none',
     },
   ],
 };

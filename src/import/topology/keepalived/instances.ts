@@ -69,7 +69,13 @@ export function instancesOf(file: SourceFile): Instance[] {
         weight: numberIn([...own, override], 'weight', 0),
       };
     });
-    const used = [...top, ...globals, ...block, ...tracked.flatMap(({ own }) => own)];
+    const used = [
+      top,
+      globals,
+      block,
+      ...groups.map((each) => each.block),
+      ...tracked.map(({ own }) => own),
+    ].flat();
     const words = tracked.flatMap(({ use, own }) => [use, ...all(own, 'weight')]);
     const priority = numberIn(block, 'priority', 100);
     const startsAsMaster = textOf(block, 'state') === 'MASTER';

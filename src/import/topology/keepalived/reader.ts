@@ -6,7 +6,7 @@ import { type Haproxy, hasService, managerOf } from '../cluster.ts';
 import { addPrimaryAddress } from '../primary-address.ts';
 import { reportUnread } from '../unread-keys.ts';
 import { byPriority, type Instance, instancesOf, type Tracker } from './instances.ts';
-import { KEEPALIVED_HARMLESS } from './keys.ts';
+import { KEEPALIVED_KEYS } from './keys.ts';
 import type { ProxyPeers } from './proxy-peers.ts';
 
 /** What the address is for: the hosts of HAProxy, or the primary. */
@@ -45,7 +45,12 @@ export function reconcileKeepalived(
   const { id } = chosenAmong(instances, proxy);
   const peers = byPriority(instances.filter((each) => each.id === id));
   const use = addAddress(peers, proxy, draft);
-  for (const { source, unread } of peers) reportUnread(draft, source, unread, KEEPALIVED_HARMLESS);
+  for (const { source, unread } of peers)
+    reportUnread(
+      draft.notes,
+      source,
+      unread.map((key) => [key, KEEPALIVED_KEYS.effectOf(key)]),
+    );
   for (const { source, name } of instances.filter((each) => each.id !== id)) {
     const why = `its virtual_router_id is not that of ${peers[0]!.source}'s ${peers[0]!.name}`;
     draft.notes.leftOver(source, {
@@ -105,7 +110,7 @@ function addAddress(
       ]);
     if (role !== undefined && !proxyTrackers(first, proxy).includes(role))
       draft.notes.leftOver(source, {
-        kind: 'route',
+        kind: 'recovery',
         name: 'keepalived',
         what: 'the simulated address follows HAProxy only, not the primary',
       });
@@ -141,7 +146,7 @@ function followPrimary(peers: readonly Instance[], check: Tracker, isSure: boole
   const fix = 'remove the weight, so that a standby resigns';
   const effect = 'the real address may stay on a standby, but the simulated one moves';
   draft.notes.warning(source, `with ${why}, ${effect}; ${fix}`, {
-    kind: 'outage',
+    kind: 'delay',
     name: 'keepalived',
   });
   draft.notes.assumed('address-check', ['vip', 'primary']);

@@ -92,10 +92,7 @@ function readSettings({ source, spec }: Resource, draft: Draft): void {
   const settings = new SettingsCopy(draft, source);
   for (const [path, facts] of PARTS) {
     const keys = path === '' ? [] : path.split('.');
-    const given = mapAt(spec, ...keys);
-    // The other keys are reported from the table of keys.
-    const handled = Object.keys(given).filter((key) => !facts.some(({ name }) => name === key));
-    settings.copy(given, facts, [SECTION, ...keys], { prefix: path && `${path}.`, handled });
+    settings.copy(mapAt(spec, ...keys), facts, [SECTION, ...keys], path && `${path}.`);
   }
   const initdb = mapAt(spec, 'bootstrap', 'initdb');
   const segment = numberAt(initdb, 'walSegmentSize');

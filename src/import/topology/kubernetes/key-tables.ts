@@ -1,33 +1,40 @@
 /**
- * Every key of the operators' resources, by its effect on a drill. The keys are those of the
+ * Every key of the operators' resources, by its effect on a result. The keys are those of the
  * operators' API types: CloudNativePG 1.30, Crunchy 6, Percona 3.1, Zalando 2.0 and StackGres 1.18.
  */
 
-import type { LeftoverKind } from '../../unread/leftovers.ts';
-import type { KeyTable } from './keys.ts';
+import { CLOUDNATIVE_PG_KEYS } from '../../../unmodelled/cloudnative-pg.ts';
+import { harmless } from '../../../unmodelled/effects.ts';
+import {
+  ACCESS,
+  ADDRESS,
+  CREATION,
+  FILE,
+  LOGGING,
+  NAME,
+  OF_BACKUPS,
+  OF_MANAGER,
+  OF_PROXY,
+  REBUILD,
+} from '../../../unmodelled/tool-rules.ts';
+import { group, paths } from '../unread-keys.ts';
+import type { ResourceKeys } from './keys.ts';
+import {
+  antiAffinities,
+  claims,
+  DISK,
+  joined,
+  type Part,
+  probe,
+  requirements,
+  spreads,
+  type Warning,
+} from './pod-keys.ts';
 
-/** Splits a list of paths. A line `a.b: c d` stands for a.b.c and a.b.d. */
-function paths(text: string): string[] {
-  return text.split('\n').flatMap((line) => {
-    const [keys, parent] = line.trim().split(': ').reverse();
-    return keys ? keys.split(' ').map((key) => (parent ? `${parent}.${key}` : key)) : [];
-  });
-}
-
-/** A warning, with the kind of leftover if its key could change a verdict. */
-type Warning = string | readonly [LeftoverKind, string];
-
-/** Gives each of the paths the same warning. */
-function warn(text: string, warning: Warning, usual?: unknown): KeyTable['warned'] {
-  const [kind, why] = typeof warning === 'string' ? [undefined, warning] : warning;
-  return Object.fromEntries(paths(text).map((path) => [path, [why, usual, kind]]));
-}
-
-const DISK = 'does not show how fast or how durable the disk is; set hardware.db.disk';
-const VOLUMES = 'is left out: a server has one disk';
-const SCHEDULER = 'may place the pods otherwise than the scenario does';
+const VOLUMES: Warning = ['slot', 'is left out: a server has one disk'];
+const SCHEDULER: Warning = ['delay', 'may place the pods otherwise than the scenario does'];
 const TOGETHER: Warning = [
-  'outage',
+  'delay',
   'may put pods on one node, or in one zone, which the scenario does not do',
 ];
 const POOLS: Warning = ['queue', 'is left out; add its pool settings to the pgbouncer section'];
@@ -36,272 +43,366 @@ const PAUSED: Warning = [
   'makes PgBouncer hold all clients, but the scenario shows it in service',
 ];
 const SLOTS: Warning = ['slot', 'is left out, with the WAL that its replication slots retain'];
-const FILES = 'may hold settings, which are not read; import the output of SHOW ALL too';
-const STANDBYS: Warning = [
-  'promotion',
-  'is left out, so other standbys than yours may be synchronous',
-];
-const UPDATES = 'is left out: a drill restarts the primary in place, or switches over';
-const PROBE: Warning = ['recovery', 'is left out, so a failure may be noticed at another time'];
 
-/** The keys of the PersistentVolumeClaims at `parents`. */
-function claims(...parents: string[]): KeyTable {
-  const below = (keys: string) => parents.map((parent) => `${parent}: ${keys}`).join('\n');
+const CONTAINER = harmless("it only supplies a container's image, files or environment");
+const SIDECAR = harmless('it concerns a container that runs no part of the cluster');
+const SCHEDULING = harmless('it only says whether a pod may be scheduled or evicted');
+const UPDATE = harmless('it applies only to an update, which no run has');
+const OBJECTS = harmless('it only creates roles, databases or extensions');
+const BACKUP_JOB = harmless('it only says where and how a backup is taken and stored');
+
+/** The keys of Barman's object store at `parent`. */
+function objectStore(parent: string): Part {
   return {
-    read: paths(below('resources')),
-    harmless: paths(below('accessModes volumeMode volumeName selector dataSource dataSourceRef')),
-    warned: warn(below('storageClassName volumeAttributesClassName'), DISK),
+    read: `${parent}.endpointURL`,
+    groups: [
+      group(BACKUP_JOB, `${parent}: destinationPath serverName data wal tags historyTags`),
+      group(ACCESS, `${parent}: endpointCA s3Credentials azureCredentials googleCredentials`),
+    ],
   };
 }
 
-function joined(...tables: readonly KeyTable[]): KeyTable {
-  return {
-    read: tables.flatMap(({ read }) => read),
-    harmless: tables.flatMap(({ harmless }) => harmless),
-    warned: Object.assign({}, ...tables.map(({ warned }) => warned)),
-  };
-}
-
-const CLUSTER = joined(claims('storage.pvcTemplate', 'walStorage.pvcTemplate'), {
-  read: paths(`
-    instances imageName imageCatalogRef resources minSyncReplicas maxSyncReplicas plugins
-    failoverDelay switchoverDelay stopDelay smartShutdownTimeout livenessProbeTimeout
-    topologySpreadConstraints storage.size walStorage.size bootstrap.initdb.dataChecksums
-    affinity: enablePodAntiAffinity topologyKey podAntiAffinityType additionalPodAntiAffinity
-    affinity: nodeSelector nodeAffinity
-    backup: barmanObjectStore volumeSnapshot retentionPolicy
-    postgresql.parameters bootstrap.initdb.walSegmentSize
-    postgresql.synchronous: method number dataDurability failoverQuorum
-    probes.readiness: periodSeconds failureThreshold
-    probes.liveness: periodSeconds failureThreshold isolationCheck
-    primaryLease: leaseDurationSeconds renewDeadlineSeconds retryPeriodSeconds
-    replicationSlots: updateInterval highAvailability.enabled highAvailability.slotPrefix
-    replica: enabled primary self`),
-  harmless: paths(`
-    description inheritedMetadata imagePullPolicy imagePullSecrets postgresUID postgresGID
-    podSelectorRefs superuserSecret enableSuperuserAccess certificates serviceAccountTemplate
-    serviceAccountName ephemeralVolumeSource ephemeralVolumesSizeLimit priorityClassName monitoring
-    externalClusters logLevel projectedVolumeTemplate env envFrom managed seccompProfile
-    podSecurityContext securityContext enablePDB startDelay backup.target affinity.tolerations
-    storage.resizeInUseVolumes walStorage.resizeInUseVolumes probes.startup
-    bootstrap: recovery pg_basebackup
-    bootstrap.initdb: database owner secret options encoding locale localeCollate localeCType import
-    bootstrap.initdb: localeProvider icuLocale icuRules builtinLocale postInitSQL postInitSQLRefs
-    bootstrap.initdb: postInitApplicationSQL postInitApplicationSQLRefs postInitTemplateSQL
-    bootstrap.initdb: postInitTemplateSQLRefs
-    postgresql: pg_hba pg_ident shared_preload_libraries ldap enableAlterSystem extensions
-    postgresql: promotionTimeout syncReplicaElectionConstraint.nodeLabelsAntiAffinity
-    probes.readiness: initialDelaySeconds terminationGracePeriodSeconds
-    probes.liveness: initialDelaySeconds successThreshold
-    replicationSlots: synchronizeReplicas highAvailability.synchronizeLogicalDecoding
-    replica: source promotionToken
-    nodeMaintenanceWindow.reusePVC`),
-  warned: {
-    ...warn('storage.storageClass walStorage.storageClass', DISK),
-    ...warn('tablespaces', VOLUMES),
-    ...warn('schedulerName', SCHEDULER),
-    ...warn('affinity.additionalPodAffinity', TOGETHER),
-    ...warn('primaryUpdateStrategy', UPDATES, 'unsupervised'),
-    ...warn('primaryUpdateMethod', UPDATES, 'restart'),
-    ...warn('nodeMaintenanceWindow.inProgress', [
-      'outage',
-      'keeps the operator from replacing lost pods',
-    ]),
-    ...warn('replica.minApplyDelay', [
-      'outage',
-      'is left out, so the standbys replay without a delay',
-    ]),
-    ...warn(
-      `postgresql.synchronous: maxStandbyNamesFromCluster standbyNamesPre standbyNamesPost
-      postgresql.synchronous: podFailureDomainKeys nodeFailureDomainKeys
-      postgresql.syncReplicaElectionConstraint.enabled`,
-      STANDBYS,
-    ),
-    ...warn(
-      `probes.readiness: type maximumLag timeoutSeconds successThreshold
-      probes.liveness: timeoutSeconds terminationGracePeriodSeconds
-      primaryLease.releasedLeaseDurationSeconds`,
-      PROBE,
-    ),
+const CLUSTER = joined(
+  OF_MANAGER,
+  claims('storage.pvcTemplate walStorage.pvcTemplate'),
+  requirements('resources'),
+  antiAffinities('affinity.additionalPodAntiAffinity'),
+  spreads('topologySpreadConstraints'),
+  objectStore('backup.barmanObjectStore'),
+  {
+    read: `
+      instances imageName imageCatalogRef minSyncReplicas maxSyncReplicas plugins
+      failoverDelay switchoverDelay stopDelay smartShutdownTimeout livenessProbeTimeout
+      storage.size walStorage.size bootstrap.initdb.dataChecksums
+      affinity: enablePodAntiAffinity topologyKey podAntiAffinityType nodeSelector nodeAffinity
+      backup: volumeSnapshot retentionPolicy
+      postgresql.parameters bootstrap.initdb.walSegmentSize
+      postgresql.synchronous: method number dataDurability failoverQuorum
+      probes.readiness: periodSeconds failureThreshold
+      probes.liveness: periodSeconds failureThreshold
+      probes.liveness.isolationCheck: enabled requestTimeout connectionTimeout
+      primaryLease: leaseDurationSeconds renewDeadlineSeconds retryPeriodSeconds
+      replicationSlots: updateInterval highAvailability.enabled highAvailability.slotPrefix
+      replica: enabled primary self`,
+    warned: [
+      ['storage.storageClass walStorage.storageClass', DISK],
+      ['schedulerName', SCHEDULER],
+      ['affinity.additionalPodAffinity', TOGETHER],
+      ['replica.minApplyDelay', ['delayed', 'is left out, so the standbys replay without a delay']],
+    ],
+    // These lie within the keys that are read, which a scenario's section takes as a whole.
+    groups: [
+      [CREATION, 'bootstrap.*'],
+      [SCHEDULING, 'affinity.tolerations'],
+      [UPDATE, 'storage.resizeInUseVolumes walStorage.resizeInUseVolumes'],
+      [harmless('it acts only through the other keys'), 'replica.source replica.promotionToken'],
+      [BACKUP_JOB, 'backup.target'],
+      [OF_BACKUPS, 'backup.*'],
+    ],
   },
-});
+);
 
-const POOLER: KeyTable = {
-  read: paths(`
-    cluster type instances pgbouncer.poolMode pgbouncer.parameters
-    template.spec: topologySpreadConstraints nodeSelector
-    template.spec.affinity: podAntiAffinity nodeAffinity`),
-  harmless: paths(`
-    deploymentStrategy monitoring serviceTemplate serviceAccountName template.metadata
-    pgbouncer: serverTLSSecret serverCASecret clientCASecret clientTLSSecret authQuerySecret
-    pgbouncer: authQuery pg_hba image imageCatalogRef
-    template.spec: containers initContainers tolerations priorityClassName securityContext volumes
-    template.spec: imagePullSecrets serviceAccountName`),
-  warned: {
-    ...warn('pgbouncer.paused', PAUSED),
-    ...warn('template.spec.affinity.podAffinity', TOGETHER),
+const POOLER = joined(
+  OF_PROXY,
+  antiAffinities('template.spec.affinity.podAntiAffinity'),
+  spreads('template.spec.topologySpreadConstraints'),
+  {
+    read: `
+      cluster.name type instances pgbouncer.poolMode pgbouncer.parameters
+      template.spec: nodeSelector affinity.nodeAffinity`,
+    warned: [
+      ['pgbouncer.paused', PAUSED],
+      ['template.spec.affinity.podAffinity', TOGETHER],
+    ],
+    groups: [
+      [UPDATE, 'deploymentStrategy'],
+      [LOGGING, 'monitoring'],
+      [ADDRESS, 'serviceTemplate'],
+      [NAME, 'template.metadata'],
+      group(
+        ACCESS,
+        `serviceAccountName
+        pgbouncer: serverTLSSecret serverCASecret clientCASecret clientTLSSecret authQuerySecret
+        pgbouncer: authQuery pg_hba
+        template.spec: securityContext imagePullSecrets serviceAccountName`,
+      ),
+      group(
+        CONTAINER,
+        `pgbouncer: image imageCatalogRef
+        template.spec: containers initContainers volumes`,
+      ),
+      group(SCHEDULING, 'template.spec: tolerations priorityClassName'),
+    ],
   },
-};
+);
 
 /** The keys that Crunchy's operator and Percona's fork of it share. */
-const PGO = joined(claims('instances.dataVolumeClaimSpec', 'instances.walVolumeClaimSpec'), {
-  read: paths(`
-    postgresVersion standby config.parameters
-    patroni: dynamicConfiguration leaderLeaseDurationSeconds syncPeriodSeconds
-    instances: name replicas resources topologySpreadConstraints
-    instances.affinity: podAntiAffinity nodeAffinity
-    proxy.pgBouncer: replicas config.global topologySpreadConstraints
-    proxy.pgBouncer.affinity: podAntiAffinity nodeAffinity
-    backups.pgbackrest: repos global`),
-  harmless: paths(`
-    metadata dataSource authentication databaseInitSQL image imagePullPolicy imagePullSecrets
-    openshift port users patroni.logging patroni.port patroni.switchover
-    instances: metadata containers priorityClassName minAvailable sidecars tolerations
-    proxy.pgBouncer: metadata containers customTLSSecret image port priorityClassName minAvailable
-    proxy.pgBouncer: resources sidecars tolerations
-    backups.pgbackrest: metadata configuration image jobs repoHost manual sidecars`),
-  warned: {
-    ...warn('instances.tablespaceVolumes', VOLUMES),
-    ...warn('instances.affinity.podAffinity proxy.pgBouncer.affinity.podAffinity', TOGETHER),
-    ...warn('proxy.pgBouncer.config: databases users files', POOLS),
-    ...warn('config.files', FILES),
-    ...warn('backups.pgbackrest.restore', ['outage', 'may stop the cluster for a restore']),
+const PGO: readonly Part[] = [
+  claims('instances.dataVolumeClaimSpec instances.walVolumeClaimSpec'),
+  requirements('instances.resources'),
+  antiAffinities('instances.affinity.podAntiAffinity proxy.pgBouncer.affinity.podAntiAffinity'),
+  spreads('instances.topologySpreadConstraints proxy.pgBouncer.topologySpreadConstraints'),
+  {
+    read: `
+      postgresVersion standby config.parameters
+      patroni: dynamicConfiguration leaderLeaseDurationSeconds syncPeriodSeconds
+      instances: name replicas affinity.nodeAffinity
+      proxy.pgBouncer: replicas config.global affinity.nodeAffinity
+      backups.pgbackrest.repos: name volume s3 gcs azure
+      backups.pgbackrest.repos.schedules: full differential incremental`,
+    warned: [
+      ['instances.tablespaceVolumes', VOLUMES],
+      ['instances.affinity.podAffinity proxy.pgBouncer.affinity.podAffinity', TOGETHER],
+      ['proxy.pgBouncer.config: databases users files', POOLS],
+      // A file whose name shows settings leaves a gap.
+      [
+        'config.files',
+        ['none', 'may hold settings, which are not read; import the output of SHOW ALL too'],
+      ],
+      ['backups.pgbackrest.restore', ['outage', 'may stop the cluster for a restore']],
+    ],
+    groups: [
+      [NAME, 'metadata instances.metadata proxy.pgBouncer.metadata backups.pgbackrest.metadata'],
+      [CREATION, 'dataSource databaseInitSQL'],
+      [OBJECTS, 'users'],
+      [ACCESS, 'authentication imagePullSecrets openshift proxy.pgBouncer.customTLSSecret'],
+      [CONTAINER, 'image imagePullPolicy proxy.pgBouncer.image'],
+      [ADDRESS, 'port patroni.port proxy.pgBouncer.port'],
+      [LOGGING, 'patroni.logging'],
+      [harmless('it acts only when an annotation asks for it'), 'patroni.switchover'],
+      [harmless('a pooler uses little CPU time and memory'), 'proxy.pgBouncer.resources'],
+      group(SIDECAR, 'instances: containers sidecars\nproxy.pgBouncer: containers sidecars'),
+      group(
+        SCHEDULING,
+        `instances: priorityClassName minAvailable tolerations
+        proxy.pgBouncer: priorityClassName minAvailable tolerations`,
+      ),
+      group(BACKUP_JOB, 'backups.pgbackrest: configuration image jobs repoHost manual sidecars'),
+      [OF_PROXY, 'proxy.*'],
+      [OF_BACKUPS, 'backups.*'],
+    ],
   },
-});
+];
 
 const UNMANAGED: Warning = [
   'hazard',
   'stops the operator, so the cluster may differ from its manifest',
 ];
-const SNAPSHOTS = "is left out; a restore uses pgBackRest's backups";
+const SNAPSHOTS: Warning = ['dump', "is left out; a restore uses pgBackRest's backups"];
 
-const CRUNCHY = joined(PGO, {
-  read: paths('shutdown disableDefaultPodScheduling'),
-  harmless: paths(`
-    customTLSSecret customReplicationTLSSecret instrumentation postGISVersion userInterface
-    monitoring service replicaService supplementalGroups instances.volumes backups.pgbackrest.log
-    proxy.pgBouncer: service volumes`),
-  warned: { ...warn('paused', UNMANAGED), ...warn('backups.snapshots', SNAPSHOTS) },
+const CRUNCHY = joined(OF_MANAGER, ...PGO, {
+  read: 'shutdown disableDefaultPodScheduling',
+  warned: [
+    ['paused', UNMANAGED],
+    ['backups.snapshots', SNAPSHOTS],
+  ],
+  groups: [
+    [ACCESS, 'customTLSSecret customReplicationTLSSecret supplementalGroups'],
+    [LOGGING, 'instrumentation monitoring backups.pgbackrest.log'],
+    [CONTAINER, 'postGISVersion instances.volumes proxy.pgBouncer.volumes'],
+    [SIDECAR, 'userInterface'],
+    [ADDRESS, 'service replicaService proxy.pgBouncer.service'],
+  ],
 });
 
-const PERCONA = joined(PGO, {
-  read: paths('pause backups.enabled'),
-  harmless: paths(`
-    crVersion initContainer tlsOnly tls expose exposeReplicas secrets pmm logcollector extensions
-    autoCreateUserSchema clusterServiceDNSSuffix backups.trackLatestRestorableTime
-    patroni.createReplicaMethods
-    instances: sidecarVolumes sidecarPVCs extraVolumes initContainers initContainer volumeMounts
-    instances: securityContext env envFrom
-    proxy.pgBouncer: sidecarVolumes sidecarPVCs additionalTrustedCAs exposeSuperusers expose
-    proxy.pgBouncer: securityContext usersSecret env envFrom
-    backups.pgbackrest: initContainer containers env envFrom`),
-  warned: {
-    ...warn('unmanaged', UNMANAGED),
-    ...warn('backups.volumeSnapshots', SNAPSHOTS),
-    ...warn('logicalReplicas', SLOTS),
-    ...warn('proxy.pgBouncer.paused', PAUSED),
-  },
+const PERCONA = joined(OF_MANAGER, ...PGO, {
+  read: 'pause backups.enabled crVersion',
+  warned: [
+    ['unmanaged', UNMANAGED],
+    ['backups.volumeSnapshots', SNAPSHOTS],
+    ['logicalReplicas', SLOTS],
+    ['proxy.pgBouncer.paused', PAUSED],
+  ],
+  groups: [
+    group(
+      ACCESS,
+      `tlsOnly tls secrets instances.securityContext
+      proxy.pgBouncer: additionalTrustedCAs exposeSuperusers securityContext usersSecret`,
+    ),
+    [ADDRESS, 'expose exposeReplicas clusterServiceDNSSuffix proxy.pgBouncer.expose'],
+    [LOGGING, 'pmm logcollector backups.trackLatestRestorableTime'],
+    [OBJECTS, 'extensions autoCreateUserSchema'],
+    [REBUILD, 'patroni.createReplicaMethods'],
+    group(
+      SIDECAR,
+      `initContainer
+      instances: sidecarVolumes sidecarPVCs initContainers initContainer
+      proxy.pgBouncer: sidecarVolumes sidecarPVCs
+      backups.pgbackrest: initContainer containers`,
+    ),
+    group(
+      CONTAINER,
+      `instances: extraVolumes volumeMounts env envFrom
+      proxy.pgBouncer: env envFrom
+      backups.pgbackrest: env envFrom`,
+    ),
+  ],
 });
 
 /** The keys of `patroni` that Zalando's operator passes on. It drops any other. */
-export const ZALANDO_PATRONI = paths(`
+export const ZALANDO_PATRONI: readonly string[] = paths(`
   ttl loop_wait retry_timeout maximum_lag_on_failover slots failsafe_mode
   synchronous_mode synchronous_mode_strict synchronous_node_count`);
 
-const ZALANDO: KeyTable = {
-  read: paths(`
-    numberOfInstances postgresql resources volume.size standby nodeAffinity livenessProbe env
-    topologySpreadConstraints enableConnectionPooler enableLogicalBackup logicalBackupSchedule
-    connectionPooler: numberOfInstances mode maxDBConnections
-    patroni: initdb ${ZALANDO_PATRONI.join(' ')}`),
-  harmless: paths(`
-    teamId dockerImage spiloRunAsUser spiloRunAsGroup spiloFSGroup allowedSourceRanges users clone
-    enableMasterLoadBalancer enableMasterPoolerLoadBalancer enableReplicaLoadBalancer databases
-    enableReplicaPoolerLoadBalancer enableMasterNodePort masterNodePort enableMasterPoolerNodePort
-    masterPoolerNodePort enableReplicaNodePort replicaNodePort enableReplicaPoolerNodePort tls
-    replicaPoolerNodePort usersIgnoringSecretRotation usersWithSecretRotation maintenanceWindows
-    usersWithInPlaceSecretRotation preparedDatabases tolerations sidecars initContainers
-    podPriorityClassName enableShmVolume podAnnotations serviceAnnotations additionalVolumes
-    masterServiceAnnotations replicaServiceAnnotations patroni.pg_hba
-    volume: selector subPath isSubPathExpr
-    connectionPooler: schema user dockerImage resources`),
-  warned: {
-    ...warn('volume: storageClass type iops throughput', DISK),
-    ...warn('schedulerName', SCHEDULER),
-    ...warn('streams', SLOTS),
-    ...warn('envFrom', 'may configure backups or Patroni, and is not read'),
-    ...warn('logicalBackupRetention', 'is left out; set backup.retention'),
-    ...warn('enableReplicaConnectionPooler', 'is left out: a scenario has the pooler for writes'),
+const ZALANDO = joined(
+  OF_MANAGER,
+  requirements('resources'),
+  spreads('topologySpreadConstraints'),
+  probe('livenessProbe'),
+  {
+    read: `
+      numberOfInstances volume.size standby nodeAffinity env enableConnectionPooler
+      enableLogicalBackup logicalBackupSchedule postgresql.version postgresql.parameters
+      connectionPooler: numberOfInstances mode maxDBConnections
+      patroni: initdb ${ZALANDO_PATRONI.join(' ')}`,
+    warned: [
+      ['volume: storageClass type iops throughput', DISK],
+      ['schedulerName', SCHEDULER],
+      ['streams', SLOTS],
+      ['logicalBackupRetention', ['none', 'is left out; set backup.retention']],
+      [
+        'enableReplicaConnectionPooler',
+        ['none', 'is left out: a scenario has the pooler for writes'],
+      ],
+    ],
+    groups: [
+      [
+        NAME,
+        `teamId podAnnotations serviceAnnotations masterServiceAnnotations
+        replicaServiceAnnotations`,
+      ],
+      [CONTAINER, 'dockerImage enableShmVolume additionalVolumes connectionPooler.dockerImage'],
+      [
+        ACCESS,
+        `spiloRunAsUser spiloRunAsGroup spiloFSGroup allowedSourceRanges tls patroni.pg_hba
+        usersIgnoringSecretRotation usersWithSecretRotation usersWithInPlaceSecretRotation
+        connectionPooler.schema connectionPooler.user`,
+      ],
+      [
+        ADDRESS,
+        `enableMasterLoadBalancer enableMasterPoolerLoadBalancer enableReplicaLoadBalancer
+        enableReplicaPoolerLoadBalancer enableMasterNodePort masterNodePort enableReplicaNodePort
+        replicaNodePort enableMasterPoolerNodePort masterPoolerNodePort enableReplicaPoolerNodePort
+        replicaPoolerNodePort`,
+      ],
+      [OBJECTS, 'users databases preparedDatabases'],
+      [CREATION, 'clone'],
+      [UPDATE, 'maintenanceWindows'],
+      [SCHEDULING, 'tolerations podPriorityClassName'],
+      [SIDECAR, 'sidecars initContainers'],
+      group(FILE, 'volume: selector subPath isSubPathExpr'),
+      [harmless('a pooler uses little CPU time and memory'), 'connectionPooler.resources'],
+      [OF_PROXY, 'connectionPooler.*'],
+    ],
   },
-};
+);
 
-const STACKGRES: KeyTable = {
-  read: paths(`
-    instances profile sgInstanceProfile replicateFrom postgresVersion postgres.version postgres.ssl
-    replication: mode syncInstances groups
-    pods: persistentVolume.size disableConnectionPooling livenessProbe
-    pods.scheduling: nodeSelector nodeAffinity podAntiAffinity topologySpreadConstraints
-    configurations: sgPostgresConfig sgPoolingConfig postgres patroni.dynamicConfig
-    configurations.pooling.pgBouncer.pgbouncer.ini.pgbouncer
-    configurations.backups: cronSchedule retention sgObjectStorage
-    nonProductionOptions: disableClusterPodAntiAffinity disablePatroniResourceRequirements`),
-  harmless: paths(`
-    metadata postgresServices managedSql initialData distributedLogs toInstallPostgresExtensions
-    prometheusAutobind postgres.flavor postgres.extensions replication.role
-    replication.initialization
-    pods: readinessProbe disableMetricsExporter disablePostgresUtil disableEnvoy managementPolicy
-    pods: updateStrategy customVolumes customInitContainers customContainers customVolumeMounts
-    pods: customInitVolumeMounts customEnv customInitEnv customEnvFrom customInitEnvFrom
-    pods.scheduling: tolerations priorityClassName backup
-    configurations: postgresExporter observability credentials binding
-    configurations.backups: compression performance path timeout reconciliationTimeout maxRetries
-    configurations.backups: volumeSnapshotClass fastVolumeSnapshot retainWalsForUnmanagedLifecycle
-    nonProductionOptions: disableClusterResourceRequirements enabledFeatureGates
-    nonProductionOptions: enableSetPatroniCpuRequests enableSetClusterCpuRequests
-    nonProductionOptions: enableSetPatroniMemoryRequests enableSetClusterMemoryRequests`),
-  warned: {
-    ...warn('pods.persistentVolume.storageClass', DISK),
-    ...warn('pods.scheduling.podAffinity', TOGETHER),
-    ...warn('pods.resources', "is left out: the servers have the profile's resources"),
-    ...warn('autoscaling', 'is left out: the number and the size of the servers are fixed'),
-    ...warn('configurations.patroni.initialConfig', [
-      'recovery',
-      'is left out, though it may name another DCS',
-    ]),
-    ...warn('configurations.sgBackupConfig', ['backup', 'is not read; add a backup section']),
-    ...warn('configurations.backups.useVolumeSnapshot', 'is drilled as a backup in the store'),
-    ...warn('configurations.pooling.pgBouncer.pgbouncer.ini: databases users', POOLS),
+const STACKGRES = joined(
+  OF_MANAGER,
+  antiAffinities('pods.scheduling.podAntiAffinity'),
+  spreads('pods.scheduling.topologySpreadConstraints'),
+  probe('pods.livenessProbe'),
+  {
+    read: `
+      instances profile sgInstanceProfile replicateFrom postgresVersion
+      postgres: version ssl
+      replication: mode syncInstances groups.name groups.instances groups.role
+      pods: persistentVolume.size disableConnectionPooling
+      pods.scheduling: nodeSelector nodeAffinity
+      configurations: sgPostgresConfig sgPoolingConfig postgres patroni.dynamicConfig
+      configurations.pooling.pgBouncer.pgbouncer.ini.pgbouncer
+      configurations.backups: cronSchedule retention sgObjectStorage
+      nonProductionOptions: disableClusterPodAntiAffinity disablePatroniResourceRequirements`,
+    warned: [
+      ['pods.persistentVolume.storageClass', DISK],
+      ['pods.scheduling.podAffinity', TOGETHER],
+      ['pods.resources', ['tuning', "is left out: the servers have the profile's resources"]],
+      ['autoscaling', ['member', 'is left out: the number and the size of the servers are fixed']],
+      [
+        'configurations.patroni.initialConfig',
+        ['recovery', 'is left out, though it may name another DCS'],
+      ],
+      ['configurations.sgBackupConfig', ['backup', 'is not read; add a backup section']],
+      [
+        'configurations.backups.useVolumeSnapshot',
+        ['backup', 'is drilled as a backup in the store'],
+      ],
+      ['configurations.pooling.pgBouncer.pgbouncer.ini: databases users', POOLS],
+    ],
+    groups: [
+      [NAME, 'metadata'],
+      [ADDRESS, 'postgresServices replication.role pods.disableEnvoy'],
+      [CREATION, 'initialData'],
+      [OBJECTS, 'managedSql toInstallPostgresExtensions postgres.extensions'],
+      [REBUILD, 'replication.initialization'],
+      [ACCESS, 'configurations.credentials configurations.binding'],
+      [UPDATE, 'pods.managementPolicy pods.updateStrategy'],
+      [harmless("Patroni's labels, and not this probe, route the writes"), 'pods.readinessProbe'],
+      group(
+        LOGGING,
+        `distributedLogs prometheusAutobind pods.disableMetricsExporter
+        configurations: postgresExporter observability`,
+      ),
+      group(SIDECAR, 'pods: disablePostgresUtil customInitContainers customContainers'),
+      group(
+        CONTAINER,
+        `postgres.flavor nonProductionOptions.enabledFeatureGates
+        pods: customVolumes customVolumeMounts customInitVolumeMounts customEnv customInitEnv
+        pods: customEnvFrom customInitEnvFrom`,
+      ),
+      group(
+        SCHEDULING,
+        `pods.scheduling: tolerations priorityClassName backup
+        nonProductionOptions: disableClusterResourceRequirements enableSetPatroniCpuRequests
+        nonProductionOptions: enableSetClusterCpuRequests enableSetPatroniMemoryRequests
+        nonProductionOptions.enableSetClusterMemoryRequests`,
+      ),
+      group(
+        BACKUP_JOB,
+        `configurations.backups: compression performance path timeout reconciliationTimeout
+        configurations.backups: maxRetries volumeSnapshotClass fastVolumeSnapshot
+        configurations.backups.retainWalsForUnmanagedLifecycle`,
+      ),
+      [OF_BACKUPS, 'configurations.backups.*'],
+      [OF_PROXY, 'configurations.pooling.*'],
+    ],
   },
-};
+);
 
 /** By the kind of resource. */
-export const KEY_TABLES: Readonly<Record<string, KeyTable>> = {
-  Cluster: CLUSTER,
+export const KEY_TABLES: Readonly<Record<string, ResourceKeys>> = {
+  Cluster: { ...CLUSTER, shared: CLOUDNATIVE_PG_KEYS },
   Pooler: POOLER,
-  ScheduledBackup: {
-    read: paths('cluster schedule suspend'),
-    harmless: paths(`
-      immediate backupOwnerReference target method pluginConfiguration online onlineConfiguration`),
-    warned: {},
-  },
-  ObjectStore: {
-    read: paths('retentionPolicy configuration'),
-    harmless: paths('instanceSidecarConfiguration'),
-    warned: {},
-  },
+  ScheduledBackup: joined(OF_BACKUPS, {
+    read: 'cluster.name schedule suspend',
+    groups: [
+      [BACKUP_JOB, 'immediate backupOwnerReference target method pluginConfiguration online*'],
+    ],
+  }),
+  ObjectStore: joined(OF_BACKUPS, objectStore('configuration'), {
+    read: 'retentionPolicy',
+    groups: [[SIDECAR, 'instanceSidecarConfiguration']],
+  }),
   PostgresCluster: CRUNCHY,
   PerconaPGCluster: PERCONA,
   postgresql: ZALANDO,
   SGCluster: STACKGRES,
-  SGInstanceProfile: {
-    read: paths('cpu memory'),
-    harmless: paths('requests containers initContainers hugePages'),
-    warned: {},
-  },
-  SGPostgresConfig: { read: ['postgresql.conf'], harmless: ['postgresVersion'], warned: {} },
-  SGPoolingConfig: {
-    read: ['pgBouncer.pgbouncer.ini.pgbouncer'],
-    harmless: [],
-    warned: warn('pgBouncer.pgbouncer.ini: databases users', POOLS),
-  },
+  SGInstanceProfile: joined(
+    { gap: 'work' },
+    {
+      read: 'cpu memory',
+      groups: [
+        [SCHEDULING, 'requests hugePages'],
+        [SIDECAR, 'containers initContainers'],
+      ],
+    },
+  ),
+  SGPostgresConfig: joined(
+    { gap: 'anything' },
+    { read: 'postgresql.conf', groups: [[NAME, 'postgresVersion']] },
+  ),
+  SGPoolingConfig: joined(OF_PROXY, {
+    read: 'pgBouncer.pgbouncer.ini.pgbouncer',
+    warned: [['pgBouncer.pgbouncer.ini: databases users', POOLS]],
+  }),
 };

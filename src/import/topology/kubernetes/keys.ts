@@ -1,49 +1,57 @@
 /** Reports the keys of a resource that the import does not read. */
 
 import type { Unread } from '../../../scenario/unread.ts';
-import { type Draft, isMap } from '../../draft.ts';
+import type { KeyTable } from '../../../unmodelled/key-table.ts';
+import { effectOfPgbackrestOption } from '../../../unmodelled/pgbackrest.ts';
+import type { Draft } from '../../draft.ts';
 import { unreadSettings, weakerCommits } from '../../unread/facts.ts';
 import { type LeftoverKind, unreadLeftover } from '../../unread/leftovers.ts';
 import { changesInSql } from '../../unread/scripts.ts';
-import { SettingsCopy } from '../documents.ts';
+import { mapAt } from '../documents.ts';
+import { pathsIn, reportUnread, type UnreadKey } from '../unread-keys.ts';
 import type { Resource } from './resource.ts';
 import { textOf } from './sql.ts';
 
 /** The keys of a spec as dotted paths, which pass through lists. A path covers all below it. */
-export interface KeyTable {
+export interface ResourceKeys {
   readonly read: readonly string[];
-  /** The keys that change no drill. */
-  readonly harmless: readonly string[];
-  /** The keys that matter and are not read: the words after the key, and its default value. */
-  readonly warned: Readonly<
-    Record<string, readonly [why: string, usual?: unknown, kind?: LeftoverKind | undefined]>
-  >;
+  /** The keys with a warning of their own: its gap, and the words after the key. */
+  readonly warned: Readonly<Record<string, readonly [kind: LeftoverKind | 'none', why: string]>>;
+  /** The effects of all other keys. */
+  readonly table: KeyTable;
+  /** The table of the scenario's own section, for the keys that `table` lacks. */
+  readonly shared?: KeyTable;
 }
 
-export function reportKeys({ source, kind, spec }: Resource, table: KeyTable, draft: Draft): void {
-  const { read, harmless, warned } = table;
-  const listed = [...read, ...harmless, ...Object.keys(warned)];
-  const report = new SettingsCopy(draft, source);
-  const visit = (value: unknown, path: string): void => {
-    if (isEmpty(value)) return;
-    const isParent = path === '' || listed.some((each) => each.startsWith(`${path}.`));
+export function reportKeys(
+  { source, kind, spec }: Resource,
+  keys: ResourceKeys,
+  { notes }: Draft,
+): void {
+  const { read, warned, table, shared = table } = keys;
+  const rest: UnreadKey[] = [];
+  const known = [...read, ...Object.keys(warned), ...table.names, ...shared.names];
+  for (const [path, value] of pathsIn(spec, known)) {
     const unread = unreadAt(kind, path, value);
-    if (unread !== undefined) draft.notes.unread(source, unread);
+    if (unread !== undefined) notes.unread(source, unread);
     else if (Object.hasOwn(warned, path)) {
-      const [why, usual = false, leftover] = warned[path]!;
-      if (value === usual) return;
+      const [leftover, why] = warned[path]!;
       const what = `${kind}'s ${path} ${why}`;
-      if (leftover === undefined) draft.notes.warning(source, what, 'none');
-      else draft.notes.leftOver(source, { kind: leftover, name: path, what });
-    } else if (harmless.includes(path)) report.ignored.push(path);
-    else if (read.includes(path)) return;
-    else if (isParent && Array.isArray(value)) for (const item of value) visit(item, path);
-    else if (isParent && isMap(value))
-      for (const [key, each] of Object.entries(value)) visit(each, path ? `${path}.${key}` : key);
-    else report.unknown.push(path);
-  };
-  visit(spec, '');
-  report.reportIgnored(report.unknown.some((path) => /sync/i.test(path)) ? 'hazard' : 'outage');
+      if (value === false) continue;
+      if (leftover === 'none') notes.warning(source, what, 'none');
+      else notes.leftOver(source, { kind: leftover, name: path, what });
+    } else if (!read.includes(path))
+      rest.push(...unreadKeysAt(path, value, table.has(path) ? table : shared));
+  }
+  reportUnread(notes, source, rest);
+}
+
+function unreadKeysAt(path: string, value: unknown, table: KeyTable): UnreadKey[] {
+  if (path !== 'backups.pgbackrest.global') return [[path, table.effectOf(path, value)]];
+  return Object.entries(mapAt(value)).map(([option, each]) => [
+    `${path}.${option}`,
+    effectOfPgbackrestOption(option, each),
+  ]);
 }
 
 /** Describes a key that holds SQL, or names files or variables, which could change a verdict. */
@@ -56,10 +64,4 @@ function unreadAt(kind: string, path: string, value: unknown): Unread | undefine
   const what = `${kind}'s ${path} may configure backups or Patroni, and is not read`;
   const fix = 'list its variables under `env` instead';
   return unreadLeftover({ kind: 'backup', name: path, what, fix });
-}
-
-function isEmpty(value: unknown): boolean {
-  return (
-    value === null || value === '' || (typeof value === 'object' && !Object.keys(value).length)
-  );
 }

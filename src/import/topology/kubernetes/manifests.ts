@@ -5,6 +5,7 @@ import { listOf } from '../../notes.ts';
 import { type FactReader, ImportError, type Place, positionAt } from '../../reader.ts';
 import type { Platform } from '../build/platform.ts';
 import { isYamlWith, mapAt, placedDocumentsOf, textAt } from '../documents.ts';
+import { reportApiVersion } from '../versions.ts';
 import { isCloudNativePg, readCloudNativePg, readLonePooler } from './cloudnative-pg.ts';
 import { readCrunchy } from './crunchy.ts';
 import { KEY_TABLES } from './key-tables.ts';
@@ -70,8 +71,10 @@ export function addOperator(resources: readonly Resource[], draft: Draft): Platf
   }
   const operated = operatorOf(main)?.(main, resources, draft) ?? readLonePooler(poolers, draft);
   const used = cluster ? [cluster, ...operated.used] : operated.used;
-  for (const each of used)
-    if (Object.hasOwn(KEY_TABLES, each.kind)) reportKeys(each, KEY_TABLES[each.kind]!, draft);
+  for (const each of used.filter(({ kind }) => Object.hasOwn(KEY_TABLES, kind))) {
+    reportKeys(each, KEY_TABLES[each.kind]!, draft);
+    reportApiVersion(each, draft.notes);
+  }
   for (const each of absentSql(main, resources)) draft.notes.unread(main.source, each);
   for (const other of resources.filter((each) => !used.includes(each))) {
     const { source, name } = other;

@@ -37,7 +37,7 @@ export function beside(cluster: Resource, all: readonly Resource[], kind: string
 const LEFTOVERS: Readonly<Record<string, LeftoverKind>> = {
   ObjectStore: 'backup',
   SGPostgresConfig: 'hazard',
-  SGPoolingConfig: 'route',
+  SGPoolingConfig: 'queue',
 };
 
 /** Returns the resource that `cluster` refers to, with a warning if no file has it. */

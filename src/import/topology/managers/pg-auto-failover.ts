@@ -9,9 +9,9 @@ import type { Directory } from '../cluster.ts';
 import type { Layout } from '../compose/machines.ts';
 import { SettingsCopy } from '../documents.ts';
 import { firstZone } from '../locations.ts';
-import { reportUnread } from '../unread-keys.ts';
+import { reportUnread, type UnreadKey } from '../unread-keys.ts';
 import { readKeeperSettings } from './autoctl-command.ts';
-import { AUTO_FAILOVER_HARMLESS, AUTO_FAILOVER_USUAL } from './keys.ts';
+import { effectOfAutoctlKey } from './keys.ts';
 import { findArbiters } from './membership.ts';
 import { addNodes, claimServers, placeBeside, versionInPaths } from './nodes.ts';
 import { isAutoctlOutput, type KeeperNode, readAutoctlOutput } from './pg-autoctl-output.ts';
@@ -46,7 +46,7 @@ export interface AutoctlFile extends Place {
     /** The value of `network_partition_timeout`. */
     readonly timeout: string | undefined;
   };
-  readonly unread: readonly string[];
+  readonly unread: readonly UnreadKey[];
 }
 
 function isConfiguration({ text }: SourceFile): boolean {
@@ -92,8 +92,8 @@ function readConfiguration(file: SourceFile): AutoctlFile {
   }
   const own = (key: string) => values.get(`pg_autoctl.${key}`) ?? '';
   const host = own('hostname') || own('nodename');
-  const unread = [...values].flatMap(([key, value]) =>
-    READ.includes(key) || AUTO_FAILOVER_USUAL[key] === value ? [] : key,
+  const unread = [...values].flatMap(([key, value]): UnreadKey[] =>
+    READ.includes(key) ? [] : [[key, effectOfAutoctlKey(key, value)]],
   );
   if (own('role') === 'monitor') return { source, nodes: [], monitor: host, unread };
   if (/^(?:PG_AUTOCTL_DISABLED)?$/.test(own('monitor')))
@@ -119,7 +119,7 @@ export function reconcileFormation(
   let name = '';
   for (const { source, sync, keeper, unread } of files) {
     claimServers(draft, source, SECTION);
-    reportUnread(draft, source, unread, AUTO_FAILOVER_HARMLESS);
+    reportUnread(draft.notes, source, unread);
     if (sync !== undefined) draft.set([SECTION, 'number_sync_standbys'], Number(sync));
     if (keeper === undefined) continue;
     name ||= keeper.formation;

@@ -3,10 +3,12 @@
 import { REPMGR_FACTS } from '../../../ha/repmgr/settings.ts';
 import { parseSetting } from '../../../postgres/guc/settings.ts';
 import { endsOf, MALFORMED, parseConninfo } from '../../../routing/conninfo.ts';
+import { REPMGR_KEYS } from '../../../unmodelled/repmgr.ts';
 import { Notes } from '../../notes.ts';
 import { ImportError, type Place, type SourceFile } from '../../reader.ts';
 import { unreadHook } from '../../unread/facts.ts';
 import type { DeclaredGap } from '../../unread/leftovers.ts';
+import { classified, reportUnread } from '../unread-keys.ts';
 import type { Node } from './identity.ts';
 import { versionInPaths } from './nodes.ts';
 
@@ -19,7 +21,6 @@ export interface RepmgrNode extends Node, Place {
   readonly values: ReadonlyMap<string, string>;
   /** PostgreSQL's major version; null if no path shows it. */
   readonly version: number | null;
-  readonly unread: readonly string[];
   readonly notes: Notes;
 }
 
@@ -53,7 +54,7 @@ export function readRepmgrConf(file: SourceFile): RepmgrNode {
   for (const [key, value] of values) {
     const fact = REPMGR_FACTS.find(({ name }) => name === key);
     const isValid = fact ? parseSetting(fact, value).ok : key !== 'priority' || /^\d+$/.test(value);
-    if (!isValid) warn(`${key} is left out: invalid value`, { kind: 'outage', name: key });
+    if (!isValid) warn(`${key} is left out: invalid value`, { kind: 'delay', name: key });
     if (!isValid) values.delete(key);
   }
   const conninfo = values.get('conninfo') ?? '';
@@ -76,12 +77,13 @@ export function readRepmgrConf(file: SourceFile): RepmgrNode {
   }
   if (Number(new Map(pairs).get('connect_timeout') ?? 2) !== 2)
     warn('the connect_timeout of conninfo is left out: a simulated attempt ends after 2 s', {
-      kind: 'outage',
+      kind: 'delay',
       name: 'connect_timeout',
     });
   const version = versionInPaths(values.get('pg_bindir'), values.get('data_directory'));
-  const unread = [...values].flatMap(([key, value]) => (READ.includes(key) || !value ? [] : key));
-  return { source, id, name, host, role: null, isWitness, values, version, unread, notes };
+  const unread = [...values].filter(([key, value]) => !READ.includes(key) && value !== '');
+  reportUnread(notes, source, classified(unread, REPMGR_KEYS));
+  return { source, id, name, host, role: null, isWitness, values, version, notes };
 }
 
 export function isPromotable({ values }: RepmgrNode): boolean {

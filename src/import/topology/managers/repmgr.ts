@@ -9,8 +9,6 @@ import { assumeRegion } from '../../servers.ts';
 import type { Directory } from '../cluster.ts';
 import type { Layout } from '../compose/machines.ts';
 import { firstZone } from '../locations.ts';
-import { reportUnread } from '../unread-keys.ts';
-import { REPMGR_HARMLESS } from './keys.ts';
 import { addNodes, claimServers, placeBeside } from './nodes.ts';
 import {
   isDelayed,
@@ -35,7 +33,6 @@ export function reconcileRepmgr(nodes: readonly RepmgrNode[], draft: Draft): Rep
       throw new ImportError(node.source, `has the node_id or node_name of ${twin.source}`);
     draft.adopt(node.notes);
     draft.version ??= node.version;
-    reportUnread(draft, node.source, node.unread, REPMGR_HARMLESS);
   }
   return nodes.toSorted((a, b) => a.id - b.id);
 }

@@ -4,18 +4,12 @@
  */
 import { etcd } from '../../../components/stores/etcd.ts';
 import { parseSetting } from '../../../postgres/guc/settings.ts';
+import { ETCD_KEYS } from '../../../unmodelled/dcs.ts';
 import type { Draft, DraftMap } from '../../draft.ts';
 import { type FactReader, ImportError, type SourceFile } from '../../reader.ts';
 import { addressesIn } from '../addresses.ts';
-import {
-  documentsOf,
-  isScalar,
-  isYamlWith,
-  jsonValuesOf,
-  listAt,
-  SettingsCopy,
-  textAt,
-} from '../documents.ts';
+import { documentsOf, isScalar, isYamlWith, jsonValuesOf, listAt, textAt } from '../documents.ts';
+import { classified, reportUnread } from '../unread-keys.ts';
 import type { DcsRoster, Voter } from './voters.ts';
 
 const YAML = /^(?:initial-cluster|listen-(?:peer|client)-urls|advertise-client-urls):/m;
@@ -23,13 +17,6 @@ const VARIABLE = /^[ \t]*(?:export |Environment="?)?ETCD_([A-Z0-9_]+)[ \t]*=[ \t
 const UNIT = /^ExecStart=.*\betcd(?:\s|$)/m;
 const LISTED = /^[| ]*[0-9a-f]{8,16}(?:, | +\| +)(?:un)?started\b|^[0-9a-f]{8,16}: name=/m;
 const JSON_LIST = /^\s*\{\s*"header":[\s\S]*"peerURLs"/;
-
-const RISKY: Readonly<Record<string, string>> = {
-  'force-new-cluster': 'is not simulated, though it drops all other members at each start',
-  'unsafe-no-fsync': 'is not simulated, though a power loss then loses acknowledged keys',
-};
-/** The flags for TLS and logging, which the YAML file nests or no longer has. */
-const HARMLESS = /(?:-file|-auth|-tls)$|^(?:log|proxy|experimental)/;
 
 export interface EtcdFile extends DcsRoster {
   /** All options of a configuration, by the names of their flags. */
@@ -57,10 +44,7 @@ function isList(text: string): boolean {
 
 function readConfiguration(file: SourceFile): EtcdFile {
   const { name: source } = file;
-  const written = isYamlWith(file, YAML) ? (documentsOf(file)[0] ?? {}) : optionsIn(file.text);
-  const given = Object.fromEntries(
-    Object.entries(written).filter(([key, value]) => !(key in RISKY) || `${value}` === 'true'),
-  );
+  const given = isYamlWith(file, YAML) ? (documentsOf(file)[0] ?? {}) : optionsIn(file.text);
   const settings: DraftMap = {};
   for (const fact of etcd.facts) {
     const value = given[fact.name];
@@ -72,13 +56,10 @@ function readConfiguration(file: SourceFile): EtcdFile {
 
 /** Notes the options that the scenario does not get. */
 export function reportEtcdOptions({ source, settings, given }: EtcdFile, draft: Draft): void {
-  const rest = new SettingsCopy(draft, source);
-  rest.copy(given, [], [], {
-    handled: ['initial-cluster', ...Object.keys(settings)],
-    harmless: [...etcd.unused.names, ...Object.keys(given).filter((key) => HARMLESS.test(key))],
-    warned: RISKY,
-  });
-  rest.reportIgnored();
+  const rest = Object.entries(given).filter(
+    ([key, value]) => key !== 'initial-cluster' && !(key in settings) && value !== null,
+  );
+  reportUnread(draft.notes, source, classified(rest, ETCD_KEYS));
 }
 
 /** Returns the variables and flags of a file by the names of the flags. */

@@ -1,28 +1,40 @@
-/**
- * Every key of Patroni's configuration, by its place: read, harmless to a drill, or warned of.
- *
- * Source: patroni/validator.py, config.py, global_config.py and docs/yaml_configuration.rst of 4.1.
- */
+/** Reports the keys of Patroni's configuration that the import does not read, by their place. */
 
 import {
   PATRONI_FACTS,
   PATRONI_OF_POSTGRESQL,
   PATRONI_RENAMED,
 } from '../../../ha/patroni-settings.ts';
-import type { Unread } from '../../../scenario/unread.ts';
-import type { DraftMap } from '../../draft.ts';
-import { outcomesOfSettings } from '../../unread/deciding-settings.ts';
-import { unreadHook, unreadSettings } from '../../unread/facts.ts';
-import { type LeftoverKind, unreadLeftover } from '../../unread/leftovers.ts';
-import type { SettingsCopy } from '../documents.ts';
+import { DCS_CLIENT_KEYS } from '../../../unmodelled/dcs.ts';
+import { type Effect, harmless } from '../../../unmodelled/effects.ts';
+import type { KeyTable } from '../../../unmodelled/key-table.ts';
+import {
+  PATRONI_BOOTSTRAP_KEYS,
+  PATRONI_KEYS,
+  PATRONI_POSTGRESQL_KEYS,
+  PATRONI_RECOVERY_KEYS,
+  PATRONI_WATCHDOG_KEYS,
+} from '../../../unmodelled/patroni.ts';
+import { REBUILD } from '../../../unmodelled/tool-rules.ts';
+import { type DraftMap, isMap } from '../../draft.ts';
+import type { Notes } from '../../notes.ts';
+import { ADD_SHOW_ALL, hookFix } from '../../unread/facts.ts';
+import { type Leftover, type LeftoverKind, unreadOfEffect } from '../../unread/leftovers.ts';
+import { reportUnread, type UnreadKey } from '../unread-keys.ts';
+
+interface Explanation extends Pick<Leftover, 'fix' | 'shownBy'> {
+  /** The words that follow the key in its warning. */
+  readonly says: string;
+  /** Set if the key reaches further than one kind of gap can say. */
+  readonly kind?: LeftoverKind;
+}
 
 interface Place {
   /** The keys that reach the scenario. */
   readonly read: readonly string[];
-  /** The keys that change no drill. */
-  readonly harmless: readonly string[];
-  /** The keys that matter but are not simulated, with the rest of their warning. */
-  readonly warned: Readonly<Record<string, string>>;
+  /** The effects of all other keys. */
+  readonly table: KeyTable;
+  readonly explained?: Readonly<Record<string, Explanation>>;
 }
 
 /** Patroni's sections for a DCS, in the order in which it tries them. */
@@ -30,100 +42,85 @@ export const DCS_SECTIONS = [
   ...(['consul', 'etcd', 'etcd3', 'exhibitor', 'kubernetes', 'raft', 'zookeeper'] as const),
 ];
 
-const each = (keys: readonly string[], text: string): Record<string, string> =>
-  Object.fromEntries(keys.map((key) => [key, text]));
-const byRole = (key: string): string[] =>
-  ['primary', 'replica', 'standby_leader'].map((role) => `${key}_${role}`);
+const each = <Value>(keys: readonly string[], value: Value): Record<string, Value> =>
+  Object.fromEntries(keys.map((key) => [key, value]));
+const hook = (says: string): Explanation => ({ says, fix: hookFix('`vip` or `fencing`') });
 
 const TIMINGS_AND_MODES = [
   ...PATRONI_FACTS.map(({ name }) => name).filter((name) => !PATRONI_OF_POSTGRESQL.includes(name)),
   ...Object.keys(PATRONI_RENAMED),
 ];
-const REPLICA_METHODS = ['create_replica_methods', 'create_replica_method', 'replica_method'];
-const TLS = ['cacert', 'cert', 'key', 'key_password', 'verify', 'username', 'password'];
 
-const POSTGRESQL: Place = {
+const POSTGRESQL = {
   read: [...PATRONI_OF_POSTGRESQL, 'parameters', 'recovery_conf'],
-  harmless: [
-    ...['listen', 'connect_address', 'proxy_address', 'use_unix_socket', 'use_unix_socket_repl'],
-    ...['data_dir', 'config_dir', 'config_base_name', 'bin_dir', 'bin_name', 'pgpass', 'database'],
-    ...['authentication', 'superuser', 'replication', 'krbsrvname', 'name', 'scope'],
-    ...['pg_hba', 'pg_ident', ...byRole('pg_hba'), ...byRole('pg_ident')],
-    // A drill does not time the rebuilding of a member.
-    ...[...REPLICA_METHODS, 'basebackup', 'rewind', 'pg_rewind', 'parameters_standby_leader'],
-  ],
-  warned: {
-    callbacks: 'are not simulated, though they may move an address',
-    pre_promote: 'is taken to succeed at once and to fence nothing',
-    before_stop: 'is not simulated, though it delays every demotion until it ends',
-    pg_ctl_timeout: 'is not simulated, though it limits how long Patroni waits for Postgres',
-    custom_conf: 'names a file of settings that is not read unless you import it too',
-    ...each(
-      ['parameters_primary', 'parameters_replica'],
-      'is left out, so a server keeps its settings when its role changes',
-    ),
+  table: PATRONI_POSTGRESQL_KEYS,
+  explained: {
+    callbacks: hook('are not simulated, though they may move an address'),
+    pre_promote: hook('is taken to succeed at once and to fence nothing'),
+    before_stop: hook('is not simulated, though it delays every demotion until it ends'),
+    pg_ctl_timeout: {
+      says: 'is not simulated, though it limits how long Patroni waits for Postgres',
+    },
+    custom_conf: {
+      says: 'names a file of settings that is not read unless you import it too',
+      fix: ADD_SHOW_ALL,
+      shownBy: 'server',
+    },
+    ...each(['parameters_primary', 'parameters_replica'], {
+      says: 'is left out, so a server keeps its settings when its role changes',
+    }),
   },
-};
+} as const satisfies Place;
 
-export const PLACES = {
+const PLACES = {
   /** The top of a member's file. */
   member: {
     read: [
-      ...['scope', 'name', 'restapi', 'bootstrap', 'postgresql', 'watchdog', 'tags'],
+      'scope',
+      'name',
+      'bootstrap',
+      'postgresql',
+      'watchdog',
+      'tags',
+      'restapi',
       ...DCS_SECTIONS,
     ],
-    harmless: ['namespace', 'log', 'ctl', 'thread_pool_size', 'thread_stack_size'],
-    warned: { citus: 'is left out, with its groups of workers; add a `citus` section' },
+    table: PATRONI_KEYS,
+    explained: {
+      citus: { says: 'is left out, with its groups of workers; add a `citus` section' },
+    },
   },
-  /** `bootstrap`, whose other keys only act when the cluster is created. */
-  bootstrap: {
-    read: ['dcs'],
-    harmless: ['initdb', 'method', 'pg_hba', 'users', 'post_init', 'post_bootstrap'],
-    warned: {},
-  },
+  bootstrap: { read: ['dcs'], table: PATRONI_BOOTSTRAP_KEYS },
   /** `bootstrap.dcs`, or the output of `patronictl show-config`. */
   dynamic: {
     read: [...TIMINGS_AND_MODES, 'postgresql', 'standby_cluster', 'slots'],
-    // Zalando's operator writes initdb and pg_hba beside the dynamic settings.
-    harmless: ['max_timelines_history', 'ignore_slots', 'initdb', 'pg_hba'],
-    warned: each(
-      ['permanent_slots', 'permanent_replication_slots'],
-      'is left out, though its slots retain WAL',
-    ),
+    table: PATRONI_KEYS,
+    explained: each(['permanent_slots', 'permanent_replication_slots'], {
+      says: 'is left out, though its slots retain WAL',
+    }),
   },
   postgresql: POSTGRESQL,
   recovery_conf: {
     read: ['restore_command'],
-    harmless: ['recovery_target_timeline', 'archive_cleanup_command', 'standby_mode'],
-    warned: {
-      recovery_min_apply_delay: 'is left out; set servers.NAME.recovery_min_apply_delay',
+    table: PATRONI_RECOVERY_KEYS,
+    explained: {
+      recovery_min_apply_delay: {
+        says: 'is left out; set servers.NAME.recovery_min_apply_delay',
+        kind: 'delayed',
+      },
     },
   },
-  watchdog: { read: ['mode', 'device', 'safety_margin'], harmless: ['driver'], warned: {} },
+  watchdog: { read: ['mode', 'device', 'safety_margin'], table: PATRONI_WATCHDOG_KEYS },
   /** The section of any DCS. */
   dcs: {
     read: [
       ...['host', 'hosts', 'port', 'url', 'proxy', 'use_proxies', 'srv', 'discovery_srv'],
       ...['srv_domain', 'self_addr', 'partner_addrs'],
     ],
-    harmless: [
-      ...[...TLS, 'protocol', 'scheme', 'srv_suffix', 'token', 'dc', 'register_service'],
-      ...['service_tags', 'service_check_interval', 'service_check_tls_server_name', 'use_ssl'],
-      ...['set_acls', 'auth_data', 'poll_interval', 'data_dir', 'bind_addr', 'namespace'],
-      ...['labels', 'scope_label', 'role_label', 'leader_label_value', 'follower_label_value'],
-      ...['standby_leader_label_value', 'tmp_role_label', 'bootstrap_labels', 'pod_ip', 'ports'],
-      ...['use_endpoints', 'bypass_api_service', 'retriable_http_codes', 'context'],
-    ],
-    warned: {
-      checks: "is not simulated: only the session's TTL ends the leader's lock",
-      consistency: "is not simulated: reads go to Consul's leader",
-      ...each(
-        [
-          ...['min_timeout', 'max_timeout', 'connection_timeout', 'append_entries_period'],
-          ...['connection_retry_time', 'leader_fallback_timeout'],
-        ],
-        "is not simulated: elections have etcd's timing",
-      ),
+    table: DCS_CLIENT_KEYS,
+    explained: {
+      checks: { says: "is not simulated: only the session's TTL ends the leader's lock" },
+      consistency: { says: "is not simulated: reads go to Consul's leader" },
     },
   },
 } as const satisfies Record<string, Place>;
@@ -133,70 +130,59 @@ const IN_DYNAMIC = 'in the dynamic configuration (`bootstrap.dcs`, or `patronict
 /** Where Patroni reads the keys that are often indented wrongly. */
 const HOMES: Readonly<Record<string, string>> = {
   ...each([...TIMINGS_AND_MODES, 'standby_cluster', 'slots'], `directly ${IN_DYNAMIC}`),
-  ...each([...POSTGRESQL.read, ...Object.keys(POSTGRESQL.warned)], 'under `postgresql`'),
+  ...each([...POSTGRESQL.read, ...Object.keys(POSTGRESQL.explained)], 'under `postgresql`'),
   use_slots: `under \`postgresql\` ${IN_DYNAMIC}`,
   ...each(['watchdog', 'tags', 'postgresql'], "at the top of a member's file"),
   ...each(['nofailover', 'nosync', 'noloadbalance', 'failover_priority'], 'under `tags`'),
   dcs: 'under `bootstrap`',
 };
 
-/** Returns the warning for a key that Patroni reads only at another place. */
-export function misplaced(key: string): string {
-  return `has no effect: Patroni reads it only ${HOMES[key]}`;
+/** Reports the unread keys of one file. A key that Patroni does not read there has no effect. */
+export class KeyAudit {
+  private readonly keys: UnreadKey[] = [];
+  private readonly notes: Notes;
+  private readonly source: string;
+
+  constructor(notes: Notes, source: string) {
+    this.notes = notes;
+    this.source = source;
+  }
+
+  /** Takes the keys of the section at `prefix`. */
+  add(place: keyof typeof PLACES, given: DraftMap, prefix: string): void {
+    const { read, table, explained = {} }: Place = PLACES[place];
+    for (const [key, value] of Object.entries(given)) {
+      if (read.includes(key) || value === null) continue;
+      const name = prefix + key;
+      const effect = effectAt(place, key, value) ?? table.effectOf(key, value);
+      if (Object.hasOwn(explained, key) && effect.gap !== 'none') {
+        const { says, kind, ...rest } = explained[key]!;
+        const entry = { name: key, what: `${name} ${says}`, ...rest };
+        if (kind === undefined) this.notes.unread(this.source, unreadOfEffect(effect, entry));
+        else this.notes.leftOver(this.source, { kind, ...entry });
+      } else if (Object.hasOwn(HOMES, key) && !Object.hasOwn(explained, key))
+        this.stray(prefix, key);
+      else this.keys.push([name, effect]);
+    }
+  }
+
+  /** Warns of a key that Patroni reads only at another place. */
+  stray(prefix: string, key: string): void {
+    const text = `${prefix}${key} has no effect: Patroni reads it only ${HOMES[key]}`;
+    this.notes.warning(this.source, text, 'none');
+  }
+
+  report(): void {
+    reportUnread(this.notes, this.source, this.keys);
+  }
 }
 
-/**
- * Reports each key of `given` that is not read at its place. `blocks` are further harmless keys,
- * which the file itself introduces.
- */
-export function audit(
-  settings: SettingsCopy,
-  place: keyof typeof PLACES,
-  given: DraftMap,
-  prefix: string,
-  blocks: readonly string[] = [],
-): void {
-  const { read, harmless, warned }: Place = PLACES[place];
-  const strays = Object.keys(given).filter((key) => Object.hasOwn(HOMES, key));
-  const unread = Object.entries(warned).flatMap(([key, why]) =>
-    given[key] ? (unreadKey(key, given[key], `${prefix}${key} ${why}`) ?? []) : [],
-  );
-  for (const entry of unread) settings.unread(entry);
-  settings.copy(given, [], [], {
-    prefix,
-    handled: [...read, ...unread.map(({ name }) => name)],
-    harmless: [...harmless, ...blocks],
-    warned: { ...Object.fromEntries(strays.map((key) => [key, misplaced(key)])), ...warned },
-  });
-}
-
-/** The keys that leave a gap whatever their value is. */
-const GAPS: Readonly<Record<string, LeftoverKind>> = {
-  permanent_slots: 'slot',
-  permanent_replication_slots: 'slot',
-  recovery_min_apply_delay: 'delayed',
-  citus: 'shards',
-  parameters_primary: 'tuning',
-  parameters_replica: 'tuning',
-};
-
-/** Describes a key with the warning `what` if its value could change a verdict; else null. */
-function unreadKey(key: string, value: unknown, what: string): Unread | null {
-  const text = JSON.stringify(value);
-  if (key === 'custom_conf') return unreadSettings(key, what);
-  const runsInFailover =
-    key === 'callbacks'
-      ? /"on_(?:role_change|start|stop)"/.test(text)
-      : key === 'pre_promote' || key === 'before_stop';
-  if (runsInFailover) return unreadHook(key, what, '`vip` or `fencing`');
-  const affects = key.startsWith('parameters_') ? outcomesOfSettings(text) : [];
-  if (affects.length > 0) return unreadSettings(key, what, affects);
-  const kind = GAPS[key];
-  return kind === undefined ? null : unreadLeftover({ kind, name: key, what });
-}
-
-/** The keys of a section that define a way to create a replica or a cluster. */
-export function methodsIn(section: DraftMap): string[] {
-  const isMethod = (value: unknown) => typeof value === 'object' && 'command' in (value ?? {});
-  return Object.keys(section).filter((key) => isMethod(section[key]));
+/** Returns the effect of a key that no table can list; else undefined. */
+function effectAt(place: keyof typeof PLACES, key: string, value: unknown): Effect | undefined {
+  // Zalando's operator writes these beside the dynamic settings.
+  if (place === 'dynamic' && ['initdb', 'pg_hba'].includes(key))
+    return harmless('Patroni does not read it there');
+  // The file itself names the ways to create a replica or a cluster.
+  const isMethod = isMap(value) && 'command' in value;
+  return isMethod && (place === 'postgresql' || place === 'bootstrap') ? REBUILD : undefined;
 }

@@ -8,8 +8,8 @@ import { listOf, type Notes } from '../../notes.ts';
 import { isUsed } from '../../settings.ts';
 import { type Address, addressesIn, isLocal } from '../addresses.ts';
 import type { Member } from '../cluster.ts';
-import { at, mapAt, SettingsCopy, textAt } from '../documents.ts';
-import { audit, DCS_SECTIONS, methodsIn } from './keys.ts';
+import { at, mapAt, textAt } from '../documents.ts';
+import { DCS_SECTIONS, KeyAudit } from './keys.ts';
 import { isOn, type Sourced } from './settings.ts';
 import type { DcsClient } from './voters.ts';
 
@@ -41,7 +41,7 @@ export function readMember(
   parameters: DraftMap,
   draft: Draft,
 ): MemberFacts {
-  const settings = new SettingsCopy(draft, source);
+  const audit = new KeyAudit(draft.notes, source);
   const folders = ['bin_dir', 'data_dir'].map((key) => `${textAt(config, 'postgresql', key)}/`);
   const version = /(?:postgres(?:ql)?|pgsql|pg)[/-]?(1\d)\//.exec(folders.join(' '))?.[1];
   if (version !== undefined) draft.version ??= Number(version);
@@ -63,12 +63,11 @@ export function readMember(
       what: `left out, as no name or address tells which member has them: ${listOf(own)}`,
       fix: "add the member's `name` to the file",
     });
-  const client = readDcs({ source, config }, name, settings, draft);
-  const bootstrap = mapAt(config, 'bootstrap');
-  audit(settings, 'member', config, '');
-  audit(settings, 'bootstrap', bootstrap, 'bootstrap.', methodsIn(bootstrap));
-  audit(settings, 'watchdog', mapAt(config, 'watchdog'), 'watchdog.');
-  settings.reportIgnored();
+  const client = readDcs({ source, config }, name, audit, draft);
+  audit.add('member', config, '');
+  audit.add('bootstrap', mapAt(config, 'bootstrap'), 'bootstrap.');
+  audit.add('watchdog', mapAt(config, 'watchdog'), 'watchdog.');
+  audit.report();
   return { member: name === '' ? undefined : member, client };
 }
 
@@ -101,7 +100,7 @@ function listenersOf(config: DraftMap): NonNullable<Member['listeners']> {
 function readDcs(
   file: Sourced,
   member: string,
-  settings: SettingsCopy,
+  audit: KeyAudit,
   draft: Draft,
 ): DcsClient | undefined {
   const { source, config } = file;
@@ -114,7 +113,7 @@ function readDcs(
       'none',
     );
   const section = mapAt(config, key);
-  audit(settings, 'dcs', section, `${key}.`);
+  audit.add('dcs', section, `${key}.`);
   const [kind, usualPort] = STORES[key];
   const isRaft = key === 'raft';
   if (isRaft)

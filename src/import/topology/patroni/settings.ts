@@ -11,7 +11,7 @@ import {
 import { type Draft, type DraftMap, isMap } from '../../draft.ts';
 import { listOf } from '../../notes.ts';
 import { at, mapAt, SettingsCopy } from '../documents.ts';
-import { audit, methodsIn, misplaced } from './keys.ts';
+import { KeyAudit } from './keys.ts';
 
 /** A part of a configuration, and the file that it is from. */
 export interface Sourced {
@@ -47,13 +47,15 @@ export function applyDynamic({ source, config }: Sourced, prefix: string, draft:
       kind: 'slot',
       name: 'slots',
     });
-  copyFacts(settings, given, OF_CLUSTER, prefix);
-  audit(settings, 'dynamic', config, prefix);
   const section = mapAt(config, 'postgresql');
-  copyFacts(settings, section, OF_POSTGRESQL, `${prefix}postgresql.`);
-  auditPostgresql(settings, section, `${prefix}postgresql.`);
+  settings.copy(given, OF_CLUSTER, ['patroni'], prefix);
+  settings.copy(section, OF_POSTGRESQL, ['patroni'], `${prefix}postgresql.`);
   settings.parameters(parametersOf(section));
   settings.report('Patroni');
+  const audit = new KeyAudit(draft.notes, source);
+  audit.add('dynamic', config, prefix);
+  auditPostgresql(audit, section, `${prefix}postgresql.`);
+  audit.report();
 }
 
 /** Takes back what `applyDynamic` wrote, because another dynamic configuration replaces it. */
@@ -85,17 +87,17 @@ export function applyLocal(files: readonly Sourced[], draft: Draft): DraftMap[] 
   return files.map(({ source }, index) => {
     const settings = new SettingsCopy(draft, source);
     const section = sections[index]!;
-    copyFacts(settings, switches, OF_POSTGRESQL, 'postgresql.');
-    auditPostgresql(settings, section, 'postgresql.');
-    if (at(section, 'use_slots') !== undefined)
-      draft.notes.warning(source, `postgresql.use_slots ${misplaced('use_slots')}`, 'none');
+    const audit = new KeyAudit(draft.notes, source);
+    settings.copy(switches, OF_POSTGRESQL, ['patroni'], 'postgresql.');
+    auditPostgresql(audit, section, 'postgresql.');
+    if (at(section, 'use_slots') !== undefined) audit.stray('postgresql.', 'use_slots');
     const skipped = PATRONI_CLUSTER_WIDE.filter((name) => name in mapAt(section, 'parameters'));
     if (skipped.length > 0) {
       const why = 'Patroni takes these only from its dynamic configuration';
       draft.notes.ignored(source, `${listOf(skipped)} in postgresql.parameters: ${why}`, 'none');
     }
     settings.parameters(Object.fromEntries(all[index]!.filter(isShared)));
-    settings.reportIgnored();
+    audit.report();
     return Object.fromEntries(all[index]!.filter((entry) => !isShared(entry)));
   });
 }
@@ -115,32 +117,14 @@ function sharedSwitches(sections: readonly DraftMap[], draft: Draft): DraftMap {
   return shared;
 }
 
-function copyFacts(
-  settings: SettingsCopy,
-  given: DraftMap,
-  facts: typeof PATRONI_FACTS,
-  prefix: string,
-): void {
-  const own = Object.entries(given).filter(([key]) => facts.some(({ name }) => name === key));
-  settings.copy(Object.fromEntries(own), facts, ['patroni'], { prefix });
-}
-
-function auditPostgresql(settings: SettingsCopy, section: DraftMap, prefix: string): void {
-  audit(settings, 'postgresql', section, prefix, methodsIn(section));
-  audit(settings, 'recovery_conf', mapAt(section, 'recovery_conf'), `${prefix}recovery_conf.`);
+function auditPostgresql(audit: KeyAudit, section: DraftMap, prefix: string): void {
+  audit.add('postgresql', section, prefix);
+  audit.add('recovery_conf', mapAt(section, 'recovery_conf'), `${prefix}recovery_conf.`);
   // Patroni would hand these to Postgres, which has no such parameters.
-  const strays = Object.entries(mapAt(section, 'parameters')).filter(([key]) => isOfPatroni(key));
-  settings.copy(Object.fromEntries(strays), [], [], {
-    prefix: `${prefix}parameters.`,
-    warned: Object.fromEntries(strays.map(([key]) => [key, misplaced(key)])),
-  });
-  const nested = mapAt(section, 'authentication');
-  const astray = ['parameters', ...PATRONI_OF_POSTGRESQL].filter((key) => key in nested);
-  for (const key of astray)
-    settings.copy({ [key]: nested[key] }, [], [], {
-      prefix: `${prefix}authentication.`,
-      warned: { [key]: misplaced(key) },
-    });
+  for (const key of Object.keys(mapAt(section, 'parameters')).filter(isOfPatroni))
+    audit.stray(`${prefix}parameters.`, key);
+  for (const key of ['parameters', ...PATRONI_OF_POSTGRESQL])
+    if (key in mapAt(section, 'authentication')) audit.stray(`${prefix}authentication.`, key);
 }
 
 function isOfPatroni(key: string): boolean {

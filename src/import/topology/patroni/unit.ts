@@ -1,8 +1,12 @@
 /** What restarts Patroni: its systemd unit if it is given (systemd.service(5), systemd.kill(5)). */
 
+import { harmless } from '../../../unmodelled/effects.ts';
+import { KeyTable } from '../../../unmodelled/key-table.ts';
+import { ACCESS, FAILOVER, FILE, LOGGING, NAME } from '../../../unmodelled/tool-rules.ts';
 import type { Draft } from '../../draft.ts';
 import { Notes } from '../../notes.ts';
 import type { FactReader, Place, SourceFile } from '../../reader.ts';
+import { classified, reportUnread } from '../unread-keys.ts';
 
 export interface PatroniUnit extends Place {
   /** The keys of `supervisor.agent`. */
@@ -26,6 +30,35 @@ export const unitReader: FactReader<PatroniUnit> = {
 /** The values of `Restart` that start a process again after SIGKILL. */
 const RESTARTING = ['always', 'on-failure', 'on-abnormal', 'on-abort'];
 
+const READ = ['ExecStart', 'ExecStartPre', 'Restart', 'RestartSec', 'KillMode'];
+
+const UNIT_KEYS = new KeyTable(FAILOVER, [
+  [NAME, 'Description Documentation Alias'],
+  [
+    harmless('it only says when and how the unit starts'),
+    `After Before Wants Requires WantedBy RequiredBy RequiresMountsFor Condition* Assert* Type
+    NotifyAccess Environment EnvironmentFile ExecStartPost RemainAfterExit TimeoutStartSec`,
+  ],
+  [harmless('it applies only when the unit is reloaded'), 'ExecReload'],
+  [
+    harmless('it only bounds an orderly stop, which a simulated Patroni ends at once'),
+    'TimeoutSec TimeoutStopSec',
+  ],
+  [FILE, 'WorkingDirectory PIDFile RuntimeDirectory* StateDirectory* LogsDirectory*'],
+  [LOGGING, 'Standard* Syslog* LogLevelMax LimitCORE'],
+  [
+    ACCESS,
+    `User Group SupplementaryGroups UMask PermissionsStartOnly NoNewPrivileges Private* Protect*
+    ReadWrite* ReadOnly* AmbientCapabilities CapabilityBoundingSet`,
+  ],
+  [harmless('it matters only while the host is short of memory'), 'OOMScoreAdjust LimitMEMLOCK'],
+  [
+    (value) => (Number(value) < 1024 ? { gap: 'errors' } : harmless('it is ample')),
+    'LimitNOFILE LimitNPROC TasksMax',
+  ],
+  [{ gap: 'work' }, 'CPUQuota CPUAffinity AllowedCPUs MemoryMax MemoryHigh MemoryLimit IO*'],
+]);
+
 function readUnit({ name: source, text }: SourceFile): PatroniUnit {
   const notes = new Notes();
   // The last line for a key wins, as with a drop-in in the output of `systemctl cat`.
@@ -48,6 +81,10 @@ function readUnit({ name: source, text }: SourceFile): PatroniUnit {
   const hasWatchdogDevice = lines.some(
     ([, key, value = '']) => key === 'ExecStartPre' && /softdog|watchdog/.test(value),
   );
+  const rest = lines.flatMap(([, key = '']) =>
+    READ.includes(key) ? [] : [[key, last(key)] as const],
+  );
+  reportUnread(notes, source, classified(rest, UNIT_KEYS));
   return { source, agent, hasWatchdogDevice, notes };
 }
 

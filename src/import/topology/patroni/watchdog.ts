@@ -37,9 +37,7 @@ export function readWatchdog(files: readonly Sourced[], shown: WatchdogDevice, d
     return;
   }
   const given = { mode: use, safety_margin: at(config, 'watchdog', 'safety_margin') ?? null };
-  new SettingsCopy(draft, source).copy(given, WATCHDOG_FACTS, ['patroni', 'watchdog'], {
-    prefix: 'watchdog.',
-  });
+  new SettingsCopy(draft, source).copy(given, WATCHDOG_FACTS, ['patroni', 'watchdog'], 'watchdog.');
 }
 
 function useOf(

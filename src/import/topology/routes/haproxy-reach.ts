@@ -61,7 +61,7 @@ export function limitHaproxyReach(
       draft.set(['haproxy', 'weight', server], 0, why);
       // A drill in which another standby happens to be promoted must not pass.
       draft.notes.leftOver(proxy.source, {
-        kind: 'outage',
+        kind: 'delay',
         name: server,
         what: `${why}, so writes cannot follow a failover to it`,
         fix: 'give it a `server` line with its own ports',

@@ -66,7 +66,7 @@ export function followClients(draft: Draft, routes: Routes): void {
   if (!isPinned) {
     for (const name of managerOf(draft) ? draft.keys(['servers']) : [])
       if (!hosts.includes(name) && draft.get(['servers', name, 'tags', 'nofailover']) !== true)
-        draft.notes.leftOver(source, { kind: 'outage', name, what: `${what}, and not to ${name}` });
+        draft.notes.leftOver(source, { kind: 'delay', name, what: `${what}, and not to ${name}` });
     draft.notes.guessed(source, `${what}, and looks for the primary`, 'client-route', APP_CONNECT);
     return;
   }
@@ -84,6 +84,6 @@ function reportPinnedClients(draft: Draft, containers: Layout): void {
   for (const { client } of addresses) {
     if (others.some((each) => each.client === client)) continue;
     const what = `${client} connects only to ${primary}, so it cannot follow a failover`;
-    draft.notes.leftOver(containers.source, { kind: 'outage', name: client, what });
+    draft.notes.leftOver(containers.source, { kind: 'delay', name: client, what });
   }
 }
