@@ -29,6 +29,19 @@ const NOT_SENT = harmless('it only concerns parameters that simulated clients do
 /** The effects of the settings that every file has, which are not worth a warning. */
 export const OF_EVERY_FILE: readonly Effect[] = [ADDRESS, FILE, NAME, LOGGING, ACCESS, NOT_SENT];
 
+/** These levels wait for no more than the default does. */
+const COMMIT_LEVEL = /^set synchronous_commit(?: ?= ?| to )'?(on|off|local|remote_write)'? ?;?$/i;
+
+function effectOfConnectQuery(value: unknown): Effect {
+  const query = String(value).trim().replace(/\s+/g, ' ');
+  const level = COMMIT_LEVEL.exec(query)?.[1]?.toLowerCase();
+  if (level === 'on') return harmless('it restates the default');
+  if (level !== undefined) return { gap: 'durability' };
+  return TRIVIAL.test(query)
+    ? harmless('it changes nothing that is simulated')
+    : { gap: 'anything' };
+}
+
 export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
   [ADDRESS, 'listen_addr listen_port host port unix_socket_*'],
   [FILE, 'logfile pidfile conffile resolv_conf'],
@@ -54,13 +67,7 @@ export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
         : connectionRateLimit(value),
     'listen_backlog',
   ],
-  [
-    (value) =>
-      TRIVIAL.test(String(value).trim().replace(/\s+/g, ' '))
-        ? harmless('it changes nothing that is simulated')
-        : { gap: 'anything' },
-    'connect_query',
-  ],
+  [effectOfConnectQuery, 'connect_query'],
   [unlessDefault(FAILOVER, 'select 1', 'select 1;', ';', '<empty>'), 'server_check_query'],
   [unlessDefault(gapWhen('work', 'connectionRate'), 4096), 'scram_iterations'],
   [whenOn({ gap: 'work' }), 'verbose'],

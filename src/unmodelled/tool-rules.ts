@@ -11,7 +11,7 @@ export const OF_BACKUPS: GapEffect = { gap: 'restore' };
 
 export const FAILOVER: GapEffect = { gap: 'failover' };
 /** A script that runs at a promotion. It can delay or refuse it, fence, or move an address. */
-export const PROMOTION_HOOK: Rule = whenOn(gapWhen('failover', 'promotions'));
+export const PROMOTION_HOOK: Rule = whenOn(gapWhen('management', 'promotions'));
 
 export const NAME: Effect = harmless('it only gives a name or a label');
 export const ADDRESS: Effect = harmless('it only gives an address');

@@ -67,7 +67,7 @@ describe('a key has one effect in a section and in pasted text', () => {
       'patroni: {bootstrap: {dcs: {slots: {cdc: {type: logical}}}}}',
     ],
     [
-      ['failover if promotions > 0'],
+      ['management if promotions > 0'],
       'patroni: {postgresql: {pre_promote: /fence.sh}}',
       'patroni: {bootstrap: {dcs: {postgresql: {callbacks: {on_role_change: /vip.sh}}}}}',
     ],
@@ -101,7 +101,7 @@ describe('a key has one effect in a section and in pasted text', () => {
       ['anything'],
       'cloudnative_pg: {minSyncReplicas: 1}',
       'cloudnative_pg: {kind: Cluster, spec: {minSyncReplicas: 1}}',
-      ini("[databases]\\nshop = connect_query='SET synchronous_commit = off'"),
+      ini("[databases]\\nshop = connect_query='SET statement_timeout = 50'"),
     ],
   ])('%j', (gaps, ...forms) => {
     for (const form of forms) expect(gapsOf(form), form).toEqual(gaps);

@@ -105,9 +105,11 @@ function staysSynchronous(service: Service): boolean {
 /** Returns the settings on the server's command line, which override those of every file. */
 export function optionsOf(service: Service): Map<string, string> {
   const settings = new Map<string, string>();
-  // Options before the program's name belong to a shell or to pg_basebackup.
+  // Options before the program's name belong to a shell or to pg_basebackup, and those after
+  // `create postgres` to pg_autoctl.
   const start = service.command.findLastIndex(
-    (word, i, all) => /(?:^|\/)postgres$/.test(word) && all[i + 1]?.startsWith('-'),
+    (word, i, all) =>
+      /(?:^|\/)postgres$/.test(word) && all[i + 1]?.startsWith('-') && all[i - 1] !== 'create',
   );
   const isOptions = start >= 0 || service.command[0]?.startsWith('-');
   const words = [
