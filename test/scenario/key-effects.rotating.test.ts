@@ -1,6 +1,7 @@
 /**
- * Every key takes effect, or a message names it: two valid values of a key load as different runs,
- * or else a warning names the key. That holds with and without `design`.
+ * Loading drops no key in silence: two valid values load as different runs, or a warning names the
+ * key. This covers designs, and the keys that are not for the model. That the model reads the
+ * others is the law of `key-reads.rotating.test.ts`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
@@ -9,16 +10,14 @@ import type { Values } from '../../src/components/wiring/values.ts';
 import { POSTGRES_VERSIONS } from '../../src/postgres/guc/settings.ts';
 import { formatProblem, loadScenario, type Run } from '../../src/run/index.ts';
 import { describedSettings } from '../../src/scenario/described-settings.ts';
-import { fileWith, KEYS, samplesOf, stepsOf } from './key-samples.ts';
-
-/** The keys that no loaded run can show, each with the reason. */
-const EXCEPTIONS: Record<string, string> = {
-  '^(questions|exercises|size|imported|unread|assumptions)\\b': 'other commands read them',
-  '\\.(measured_on|calibration\\.\\w+)$|^variants.NAME.lesson|^drill.*source$': 'they are labels',
-  '^measured.model': 'they record a fit, and are compared only with the totals that it had',
-  '^workload.migrations': 'only the planner reads them',
-  '\\.file$': 'they name a file, whose text stands for other keys',
-};
+import {
+  fileWith,
+  isForModel,
+  SAMPLED_KEYS,
+  samplesOfSetting,
+  stepsOf,
+  wordsIn,
+} from './key-samples.ts';
 
 const PLAIN = parse(`
 network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1}}
@@ -99,9 +98,7 @@ function tryValues(values: unknown[], fileOf: (value: unknown) => Values, steps:
   for (const value of queue) {
     const loaded = loadScenario(fileOf(value));
     if (!loaded.ok) {
-      // The error about a tool's setting lists its words.
-      const words = /^expected one of (.*)/.exec(loaded.problems[0].why)?.[1].split(', ') ?? [];
-      if (why === '') queue.splice(queue.indexOf(value) + 1, 0, ...words);
+      if (why === '') queue.splice(queue.indexOf(value) + 1, 0, ...wordsIn(loaded.problems[0]));
       why ||= formatProblem(loaded.problems[0]);
       continue;
     }
@@ -115,31 +112,33 @@ function tryValues(values: unknown[], fileOf: (value: unknown) => Values, steps:
   return { outcome: valid.length > 1 ? 'dropped' : 'refused', why };
 }
 
-/**
- * Returns the ways in which a key breaks the law. An error does not show that it holds, nor
- * does a warning about a whole section.
- */
-function breaches(path: string, samples: unknown[], bases: Base[]): string[] {
+function trialsOf(path: string, samples: unknown[], bases: Base[]) {
   let values = samples;
-  const trials = bases.map(({ name, file, entry }) => {
+  return bases.map(({ name, file, entry }) => {
     const trial = tryValues(values, fileWith(file, path, entry), stepsOf(path, entry));
     // The other bases start with the values that have shown an effect.
     if (trial.pair && values === samples)
       values = [...new Set([...trial.pair, ...samples])].slice(0, MOST_VALUES);
     return { name, ...trial };
   });
-  const isShown = ({ outcome, why }) =>
-    outcome === 'effect' || (outcome === 'named' && why.includes(stepsOf(path).at(-1)));
-  if (!trials.some(isShown)) return [`${path}: ${trials[0].why}`];
+}
+
+function drops(path: string, trials: ReturnType<typeof trialsOf>): string[] {
   return trials.flatMap(({ name, outcome }) => (outcome === 'dropped' ? `${path} (${name})` : []));
 }
 
-const isExempt = (path: string) => Object.keys(EXCEPTIONS).some((each) => path.match(each));
-const PARENTS = new Set(KEYS.map(({ path }) => path.replace(/(\.NAME|\[\])*\.[^.]+$|^[^.]+$/, '')));
-const tried = KEYS.filter((key) => !isExempt(key.path))
-  .map((key) => ({ ...key, samples: samplesOf(key) }))
-  .filter(({ path, samples }) => samples.length > 1 || !PARENTS.has(path));
-const SECTIONS = [...new Set(tried.map(({ path }) => stepsOf(path)[0]))];
+/**
+ * Returns the ways in which a key breaks the law. An error does not show that it holds, nor
+ * does a warning about a whole section.
+ */
+function breaches(path: string, samples: unknown[], bases: Base[]): string[] {
+  const trials = trialsOf(path, samples, bases);
+  const isShown = ({ outcome, why }) =>
+    outcome === 'effect' || (outcome === 'named' && why.includes(stepsOf(path).at(-1)));
+  return trials.some(isShown) ? drops(path, trials) : [`${path}: ${trials[0].why}`];
+}
+
+const SECTIONS = [...new Set(SAMPLED_KEYS.map(({ path }) => stepsOf(path)[0]))];
 
 test('the same file loads as the same run, so a difference comes from the key', () => {
   for (const { file } of ['servers', 'hardware'].flatMap(basesFor)) {
@@ -148,29 +147,27 @@ test('the same file loads as the same run, so a difference comes from the key', 
   }
 });
 
-test.each(SECTIONS)('each key of %s takes effect or is named', (section) => {
-  const keys = tried.filter(({ path }) => stepsOf(path)[0] === section);
-  const found = keys.flatMap(({ path, samples, isIgnored }) =>
-    breaches(path, samples, basesFor(path).slice(0, isIgnored ? 1 : undefined)),
-  );
+test.each(SECTIONS)('no key of %s is dropped without a message', (section) => {
+  const keys = SAMPLED_KEYS.filter(({ path }) => stepsOf(path)[0] === section);
+  const found = keys.flatMap((key) => {
+    const { path, samples, isIgnored } = key;
+    const bases = basesFor(path);
+    if (!isForModel(key)) return breaches(path, samples, bases.slice(0, isIgnored ? 1 : undefined));
+    const others = bases.filter(({ file, entry }) => file !== PLAIN || entry === 'pg1');
+    return drops(path, trialsOf(path, samples, others));
+  });
   expect(found).toEqual([]);
 });
 
-test('each setting of PostgreSQL takes effect or is named', () => {
-  const bases = [
-    { name: 'no design', file: PLAIN },
-    ...['patroni+pooler+backup', 'rds'].map(designed),
-  ];
+test('no setting of PostgreSQL is dropped without a message', () => {
   const found = describedSettings().flatMap(({ fact, isModelled }) => {
-    const { name, type, values, min, max, until, default: usual } = fact;
-    const numbers = [Number(usual) * 2, Number(usual) + 1, Number(usual), min, max];
-    const byType = { bool: ['on', 'off'], enum: values, string: ['pg2', 'pg3', usual] };
-    const samples = byType[type] ?? [...new Set(numbers)];
-    const postgresql = { version: Math.min(until, ...POSTGRES_VERSIONS.slice(-1)) };
-    const own = bases
-      .slice(0, isModelled ? undefined : 1)
-      .map((base) => ({ ...base, file: { ...base.file, postgresql } }));
-    return breaches(`postgresql.${name}`, [...samples], own);
+    const [path, samples] = [`postgresql.${fact.name}`, samplesOfSetting(fact)];
+    const postgresql = { version: Math.min(fact.until, ...POSTGRES_VERSIONS.slice(-1)) };
+    const inVersion = (base: Base): Base => ({ ...base, file: { ...base.file, postgresql } });
+    if (!isModelled)
+      return breaches(path, samples, [inVersion({ name: 'no design', file: PLAIN })]);
+    const bases = ['patroni+pooler+backup', 'rds'].map(designed).map(inVersion);
+    return drops(path, trialsOf(path, samples, bases));
   });
   expect(found).toEqual([]);
 });

@@ -2,9 +2,19 @@
 import { parse } from 'yaml';
 import { STORAGE_KINDS } from '../../src/components/storage/catalog.ts';
 import type { Values } from '../../src/components/wiring/values.ts';
+import type { SettingFact } from '../../src/postgres/guc/settings.ts';
 import { type ScenarioKey, scenarioKeys } from '../../src/report/reference/scenario-keys.ts';
 
 export const KEYS = scenarioKeys();
+
+/** The keys that no run can show, each with the reason. */
+const EXCEPTIONS: Record<string, string> = {
+  '^(questions|exercises|size|imported|unread|assumptions)\\b': 'other commands read them',
+  '\\.(measured_on|calibration\\.\\w+)$|^variants.NAME.lesson|^drill.*source$': 'they are labels',
+  '^measured.model': 'they record a fit, and are compared only with the totals that it had',
+  '^workload.migrations': 'only the planner reads them',
+  '\\.file$': 'they name a file, whose text stands for other keys',
+};
 
 const BY_FORM: Record<string, unknown[]> = parse(`
 duration: [2s, 3s, 40s, 50s, 20ms, 30ms, 2d, 3d]
@@ -81,6 +91,7 @@ cache.NAME.clients: [app, other]
 citus.workers|shards.servers|subscribers: [[s1], [s1, s2]]
 rebalance.(add|to): [[s2], [s3]]
 drain: [s1, s2]
+multi_primary.servers: [[s1, s2], [s1, s3]]
 shards.key: [aid, bid]
 ranges: [[10], [20]]
 directory: [{1: s1}, {1: s2}]
@@ -167,6 +178,9 @@ shards.ranges: {shards: {by: range}}
 shards.(rebalance.)?directory: {shards: {by: directory, rebalance: {at: 1s, to: [s1, s2]}}}
 shards.connect: {pgbouncer: {x: {server: s1}}}
 shards.residency: {network: {zones: {d: us-east-2}}}
+logical: {postgresql: {wal_level: logical}}
+multi_primary: {servers: {s1: {}, s2: {}, s3: {}}, postgresql: {wal_level: logical}}
+pgbouncer.NAME.max_prepared: {pgbouncer: {x: {pool_mode: transaction}}}
 logical.NAME.(?!consumer): {logical: {x: {subscribers: [s2]}}}
 neon: {servers: {pg1: {storage: {kind: neon}}, pg2: null, pg3: null}}
 neon.NAME.branch:
@@ -260,6 +274,39 @@ export function samplesOf({ path, forms }: ScenarioKey): unknown[] {
     const item = /^list of (.*)/.exec(form)?.[1];
     return item ? (BY_FORM[item] ?? []).map((each) => [each]) : (BY_FORM[form] ?? []);
   });
+}
+
+const PARENTS = new Set(KEYS.map(({ path }) => path.replace(/(\.NAME|\[\])*\.[^.]+$|^[^.]+$/, '')));
+
+/** The keys to try, each with its values. A map is tried by its own keys. */
+export const SAMPLED_KEYS = KEYS.filter(({ path }) =>
+  Object.keys(EXCEPTIONS).every((each) => !path.match(each)),
+)
+  .map((key) => ({ ...key, samples: samplesOf(key) }))
+  .filter(({ path, samples }) => samples.length > 1 || !PARENTS.has(path));
+
+/** The sections that choose, label or judge runs, or that another command or the SQL engine reads. */
+const BESIDE_RUNS = new RegExp(
+  '^(name|title|lesson|base|variants|sweep|sweep_expect|observe|expect|figures|conclusion|claims|' +
+    'hunt|drill|measured|steps|sessions)\\b',
+);
+
+/** Whether the model is meant to read a key, which `key-reads.rotating.test.ts` then checks. */
+export function isForModel({ path, isIgnored }: ScenarioKey): boolean {
+  return !isIgnored && !BESIDE_RUNS.test(path);
+}
+
+/** Returns the words that the error about a tool's setting lists. */
+export function wordsIn({ why }: { why: string }): string[] {
+  return /^expected one of (.*)/.exec(why)?.[1].split(', ') ?? [];
+}
+
+/** Returns values to try for a setting of PostgreSQL. */
+export function samplesOfSetting(fact: SettingFact): unknown[] {
+  const { type, values, min, max, default: usual } = fact;
+  const numbers = [Number(usual) * 2, Number(usual) + 1, Number(usual), min, max];
+  const byType = { bool: ['on', 'off'], enum: values, string: ['pg2', 'pg3', usual] };
+  return [...(byType[type] ?? new Set(numbers))];
 }
 
 /**
