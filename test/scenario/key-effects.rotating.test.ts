@@ -96,6 +96,8 @@ function tryValues(values: unknown[], fileOf: (value: unknown) => Values, steps:
   const queue = [...values];
   let why = '';
   for (const value of queue) {
+    // A name means the same as a list of only that name.
+    if (valid.some((each) => isDeepStrictEqual([each.value].flat(), [value].flat()))) continue;
     const loaded = loadScenario(fileOf(value));
     if (!loaded.ok) {
       if (why === '') queue.splice(queue.indexOf(value) + 1, 0, ...wordsIn(loaded.problems[0]));

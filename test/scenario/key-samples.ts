@@ -285,7 +285,7 @@ export const SAMPLED_KEYS = KEYS.filter(({ path }) =>
   .map((key) => ({ ...key, samples: samplesOf(key) }))
   .filter(({ path, samples }) => samples.length > 1 || !PARENTS.has(path));
 
-/** The sections that choose, label or judge runs, or that another command or the SQL engine reads. */
+/** The sections that choose, label or judge runs, or that other commands or the SQL engine read. */
 const BESIDE_RUNS = new RegExp(
   '^(name|title|lesson|base|variants|sweep|sweep_expect|observe|expect|figures|conclusion|claims|' +
     'hunt|drill|measured|steps|sessions)\\b',

@@ -14,6 +14,8 @@ const QUERIES = {
   join: 'SELECT count(*) FROM parcels p JOIN parcels q ON q.id = p.grams WHERE p.depot = 1',
   lookup: 'SELECT grams FROM parcels WHERE id = 7',
   range: 'SELECT sum(grams) FROM parcels WHERE depot < 3',
+  sorted: 'SELECT id FROM parcels ORDER BY grams',
+  sorted_by_index: 'SELECT * FROM parcels ORDER BY depot',
 };
 
 const withSchema = (primary: string, standby: string, run = 'lookup') => `
@@ -40,6 +42,7 @@ const gapsOf = (text: string, options = {}) =>
 
 const TUNING = [
   'random_page_cost: 1.1',
+  'work_mem: 64kB',
   'random_page_cost: 10, cpu_tuple_cost: 0.03',
   'effective_cache_size: 48GB, work_mem: 64MB, max_parallel_workers_per_gather: 8',
   'enable_seqscan: off, enable_bitmapscan: off, enable_nestloop: off',
@@ -66,6 +69,7 @@ test("a standby's settings are a gap wherever Postgres plans otherwise with them
   }
   const plans = () => usual;
   expect(gapsOf(withSchema('', 'enable_hashjoin: off', 'range'), { plans })).toEqual([]);
+  expect(gapsOf(withSchema('', 'work_mem: 64kB', 'sorted'), { plans })).toEqual([]);
   const [gap] = gapsOf(withSchema('work_mem: 9MB', '', 'join'), { plans });
   expect(gap.subject).toBe('servers.pg1.postgresql.work_mem');
 });

@@ -27,7 +27,7 @@ const NAMES = [...PLANNER_SETTINGS, PLAN_CACHE_MODE].filter(
 interface Work {
   /** Whether Postgres planned them. */
   readonly isPlanned: boolean;
-  /** `lookup`: by a unique key, or in a tiny table. `scan`: a whole table, without a planner. */
+  /** `lookup`: by a unique key, or in a tiny table. `scan`: a whole table that no index helps. */
   readonly kind: 'lookup' | 'scan' | 'other';
   /** The node types of the plans; null if routines run further plans. */
   readonly nodes: readonly string[] | null;
@@ -134,8 +134,9 @@ function canChange(
   const has = (pattern: RegExp): boolean => nodes.some((node) => pattern.test(node));
   if (value === false && name in FORBIDS) return has(FORBIDS[name]!);
   if (kind === 'lookup') return upsetsLookups(name, settings);
-  // With cheaper rows, workers would also share a scan that aggregates nothing.
-  if (kind === 'scan') return name === 'parallel_tuple_cost';
+  // Only the workers of a scan can change. `statements.ts` warns of those of a fixed aggregate.
+  if (kind === 'scan')
+    return isPlanned ? /parallel|_cost$/.test(name) : name === 'parallel_tuple_cost';
   return NEEDS_NODE.every(([names, needed]) => !names.test(name) || has(needed));
 }
 
@@ -177,7 +178,8 @@ function plannedWork(statement: PlanAnswer['statements'][number], plans: PlanAns
   const { generic, custom, effects } = statement;
   if (generic === undefined) return [];
   const all = [generic, ...custom].flatMap(nodesOf);
-  const kind = all.every((node) => isLookup(node, plans)) ? 'lookup' : 'other';
+  const isScan = [generic, ...custom].every((plan) => isPlainScan(plan, plans));
+  const kind = all.every((node) => isLookup(node, plans)) ? 'lookup' : isScan ? 'scan' : 'other';
   return [{ isPlanned: true, kind, nodes: effects ? null : all.map((node) => node['Node Type']) }];
 }
 
@@ -189,4 +191,23 @@ function isLookup(node: PlanNode, { catalog }: PlanAnswer): boolean {
   const index = catalog.tables.flatMap(({ indexes }) => indexes).find((each) => each.name === name);
   const equalities = condition.match(/ = (?!ANY)/g)?.length ?? 0;
   return index?.unique === true && equalities >= index.columns.length;
+}
+
+/** Whether a plan reads one table and at most sorts or totals it, by columns without an index. */
+function isPlainScan(plan: PlanNode, { catalog }: PlanAnswer): boolean {
+  const nodes = nodesOf(plan);
+  const scan = nodes.at(-1)!;
+  const isPlain = ({ 'Node Type': type, Strategy: strategy, Plans: inputs }: PlanNode): boolean =>
+    inputs?.length === 1 && (strategy === 'Plain' || /^(Sort|Limit|Result|Gather.*)$/.test(type));
+  if (scan['Node Type'] !== 'Seq Scan' || !nodes.slice(0, -1).every(isPlain)) return false;
+  const words = `${scan.Filter ?? ''} ${nodes.flatMap((node) => node['Sort Key'] ?? [])}`.split(
+    /\W+/,
+  );
+  return catalog.tables
+    .filter(({ name }) => name === scan['Relation Name'])
+    .flatMap(({ indexes }) => indexes)
+    .every(({ definition }) => {
+      const first = /USING \w+ \((\w+)/.exec(definition)?.[1];
+      return first !== undefined && !words.includes(first);
+    });
 }

@@ -3,8 +3,10 @@ import type { Scenario } from '../../../src/scenario/model.ts';
 import type { Bundle } from './bundle.ts';
 
 /** The modules in which a read changes no figure: cache keys, reports, diagnoses and warnings. */
-const IDLE =
-  /^$|text-of|pilot-memory|^src\/report|diagnosis|causes|warnings|assum|\/lint\/|confidence|refusals/;
+const IDLE = new RegExp(
+  '^$|text-of|pilot-memory|^src/report|diagnosis|causes|warnings|assum|/lint/|' +
+    'confidence|refusals',
+);
 /** The modules that no run executes after loading. */
 const OUTSIDE_RUNS =
   /^src\/(scenario\/(resolve|schema|expand)|studies|import)|\/(failures|wiring)\//;
