@@ -65,7 +65,8 @@ describe('a scenario', () => {
   });
 
   test('is undecided without `accept_gaps`', async () => {
-    const { runs } = await repeat('gaps.json', 'run logged.yaml --set accept_gaps=[]', 3);
+    const tight = '--set slo=[latency.p50<3ms]';
+    const { runs } = await repeat('gaps.json', `run logged.yaml ${tight} --set accept_gaps=[]`, 3);
     expect(runs[0].gaps).toMatchObject([{ subject: 'postgresql.log_statement' }]);
   });
 

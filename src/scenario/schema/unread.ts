@@ -11,8 +11,8 @@ const entry = section('an unread fact', {
   fix: text.describe('how to supply it'),
   affects: outcomes.describe('the outcomes that it could change'),
   improves: optional(outcomes, 'the outcomes that it could also improve; default all of `affects`'),
-  when: optional(z.enum(QUANTITIES), 'it matters only to a run that has more of this than `above`'),
-  above: optional(z.number().min(0), 'the limit for `when`; default 0'),
+  when: optional(z.enum(QUANTITIES), 'it matters only to a run that has some of this'),
+  above: optional(z.number().min(0), 'the amount that `when` must exceed, if not 0'),
   share: optional(
     z.number().min(0).max(1),
     'the part of the load that is missing, from 0 to 1, which bounds the error',
