@@ -201,7 +201,7 @@ function warnOfMethod({ findings }: Context, path: readonly string[], method: un
     const why = 'is simulated as scram-sha-256 for all clients, because auth_hba_file is not read';
     findings.omission('model-limit', 'none', path, why);
   } else if (method === 'pam' || method === 'ldap') {
-    const { gap, ...more } = declaring(gapWhen('waits', 'connectionRate'));
+    const { gap, ...more } = declaring(gapWhen('waits', 'connection_rate'));
     const why = `is simulated as a password, without the time that ${method} takes to check it`;
     findings.omission('model-limit', gap, path, why, more);
   }

@@ -28,7 +28,7 @@ function effectOfOwnHba(lines: unknown): Effect {
 function effectOfVolume(volume: unknown): Effect {
   const size = /"(?:size|storage)":"([\d.]+)([MGT])i?"/.exec(JSON.stringify(volume ?? null));
   const bytes = size ? Number(size[1]) * 1000 ** ('MGT'.indexOf(size[2]!) + 2) : 0;
-  return gapWhen('anything', 'walBytes', bytes / 2 || 0);
+  return gapWhen('anything', 'wal_bytes', bytes / 2 || 0);
 }
 
 export const CLOUDNATIVE_PG_KEYS = new KeyTable(OF_MANAGER, [
@@ -62,7 +62,7 @@ export const CLOUDNATIVE_PG_KEYS = new KeyTable(OF_MANAGER, [
     'postgresql.shared_preload_libraries postgresql.extensions',
   ],
   [effectOfOwnHba, 'postgresql.pg_hba'],
-  [whenOn(gapWhen('waits', 'connectionRate')), 'postgresql.ldap'],
+  [whenOn(gapWhen('waits', 'connection_rate')), 'postgresql.ldap'],
   [
     whenMatching(/"connectionLimit":\d|"disabledDefaultServices"/, { gap: 'errors' }, ACCESS),
     'managed',

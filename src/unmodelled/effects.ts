@@ -19,13 +19,13 @@ export const QUANTITIES = [
   // The transactions that wrote.
   'writes',
   // The bytes of all temporary files.
-  'temporaryBytes',
+  'temporary_bytes',
   // The most bytes of WAL that one server wrote.
-  'walBytes',
+  'wal_bytes',
   // The age that a snapshot can have reached.
-  'snapshotSeconds',
+  'snapshot_seconds',
   // The most connections that the clients can have opened in one second.
-  'connectionRate',
+  'connection_rate',
 ] as const;
 
 export type Quantity = (typeof QUANTITIES)[number];

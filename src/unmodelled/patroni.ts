@@ -65,7 +65,7 @@ export const PATRONI_KEYS = new KeyTable(OF_MANAGER, [
   [FAILOVER, 'raft exhibitor'],
   // A physical slot needs no options, so its name alone creates it.
   [
-    whenMatching(/"/, gapWhen('space', 'walBytes'), harmless('it is empty')),
+    whenMatching(/"/, gapWhen('space', 'wal_bytes'), harmless('it is empty')),
     'slots permanent_slots permanent_replication_slots',
   ],
   [whenOn({ gap: 'wiring' }), 'standby_cluster'],

@@ -69,7 +69,7 @@ export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
   ],
   [effectOfConnectQuery, 'connect_query'],
   [unlessDefault(FAILOVER, 'select 1', 'select 1;', ';', '<empty>'), 'server_check_query'],
-  [unlessDefault(gapWhen('work', 'connectionRate'), 4096), 'scram_iterations'],
+  [unlessDefault(gapWhen('work', 'connection_rate'), 4096), 'scram_iterations'],
   [whenOn({ gap: 'work' }), 'verbose'],
   [whenBelow(2_147_483_647, { gap: 'errors' }), 'max_packet_size'],
   [

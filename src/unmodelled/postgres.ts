@@ -19,7 +19,7 @@ function below(least: number, rule: Rule): Rule {
 }
 
 /** Returns the rule of a limit that makes statements fail once `quantity` exceeds it. */
-function limitOn(quantity: 'temporaryBytes' | 'snapshotSeconds', unit: number): Rule {
+function limitOn(quantity: 'temporary_bytes' | 'snapshot_seconds', unit: number): Rule {
   return (value) => gapWhen('errors', quantity, typeof value === 'number' ? value / unit : 0);
 }
 
@@ -139,14 +139,14 @@ const WORK: readonly KeyGroup[] = [
      debug_io_direct io_* shared_buffers subtransaction_buffers huge_pages
      max_files_per_process max_worker_processes ssl`,
   ],
-  [gapWhen('plan', 'temporaryBytes'), 'temp_tablespaces'],
+  [gapWhen('plan', 'temporary_bytes'), 'temp_tablespaces'],
   // The value `replica` turns off triggers and foreign key checks.
   [{ gap: 'overstated' }, 'session_replication_role gin_fuzzy_search_limit'],
 ];
 
 const REQUESTS: readonly KeyGroup[] = [
-  [limitOn('temporaryBytes', 1), 'temp_file_limit'],
-  [limitOn('snapshotSeconds', 1e9), 'old_snapshot_threshold'],
+  [limitOn('temporary_bytes', 1), 'temp_file_limit'],
+  [limitOn('snapshot_seconds', 1e9), 'old_snapshot_threshold'],
   [gapWhen('errors', 'errors'), 'exit_on_error'],
   [
     whenOn({ gap: 'errors' }),
@@ -206,11 +206,11 @@ const RECOVERY: readonly KeyGroup[] = [
   [below(10, { gap: 'lag' }), 'max_active_replication_origins'],
   [{ gap: 'conflicts' }, 'max_standby_* hot_standby_feedback'],
   [
-    gapWhen('space', 'walBytes'),
+    gapWhen('space', 'wal_bytes'),
     `wal_keep_segments wal_keep_size max_slot_wal_keep_size idle_replication_slot_timeout
      wal_receiver_create_temp_slot`,
   ],
-  [gapWhen('space', 'temporaryBytes'), 'remove_temp_files_after_crash'],
+  [gapWhen('space', 'temporary_bytes'), 'remove_temp_files_after_crash'],
 ];
 
 /** The names are in lower case. A setting that is not known here could change anything. */

@@ -46,7 +46,7 @@ export function connectionRateLimit(value: unknown): Effect {
   const limit = Number(/\d+$/.exec(String(value))?.[0]);
   return limit === 0
     ? harmless('it is turned off')
-    : gapWhen('waits', 'connectionRate', limit || 0);
+    : gapWhen('waits', 'connection_rate', limit || 0);
 }
 
 /** Returns the rule of a key whose value is a map of the keys in `table`. */

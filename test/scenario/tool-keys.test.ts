@@ -72,7 +72,7 @@ describe('a key has one effect in a section and in pasted text', () => {
       'patroni: {bootstrap: {dcs: {postgresql: {callbacks: {on_role_change: /vip.sh}}}}}',
     ],
     [
-      ['waits if connectionRate > 50'],
+      ['waits if connection_rate > 50'],
       'haproxy: {global: {maxconnrate: 50}}',
       'haproxy: {global: {maxsessrate 50: null}}',
       'haproxy: {frontend: {rate-limit: sessions 50}}',
@@ -114,7 +114,7 @@ test.each([
   ['patroni: {etcd3: {hosts: a, invented: 1}}', 'management'],
   ['patroni: {postgresql: {recovery_conf: {invented: 1}}}', 'management'],
   ['patroni: {consul: {host: a}}', 'management'],
-  ['patroni: {postgresql: {parameters: {synchronous_commit: invented}}}', 'anything'],
+  ['patroni: {postgresql: {parameters: {synchronous_commit: invented}}}', 'durability'],
   ['haproxy: {option: invented}', 'waits'],
   [ini('invented = 1'), 'waits'],
 ])('%s reaches as far as its section', (sections, kind) => {
@@ -164,8 +164,8 @@ test.each([
 test.each([
   ['hba', 'scram', []],
   ['cert', 'password', []],
-  ['pam', 'password', ['waits if connectionRate > 0']],
-  ['ldap', 'password', ['waits if connectionRate > 0']],
+  ['pam', 'password', ['waits if connection_rate > 0']],
+  ['ldap', 'password', ['waits if connection_rate > 0']],
 ])("PgBouncer's auth_type %s", (method, simulated, gaps) => {
   const sections = ini(`auth_type = ${method}`);
   expect(load(sections).scenario.pgbouncer.get('main')!.model.authentication).toBe(simulated);

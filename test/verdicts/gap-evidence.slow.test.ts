@@ -100,7 +100,7 @@ test('an unread timer needs a fault, a hook needs a promotion, and a route needs
 });
 
 test('a limit on the rate of connections matters only to clients that could exceed it', () => {
-  const limit = unread({ affects: ['waits'], when: 'connectionRate', above: 20 });
+  const limit = unread({ affects: ['waits'], when: 'connection_rate', above: 20 });
   const openWith = (client) => openOf(run({ ...limit, workload: load('select-only', client) }));
   expect(openWith({})).toEqual([]);
   expect(openWith({ count: 30 })).toEqual(['unread.x']);

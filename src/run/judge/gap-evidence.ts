@@ -48,13 +48,13 @@ const UPPER_BOUNDS: Readonly<Record<Quantity, (witness: Witness) => number>> = {
     const run = read(metrics);
     return run.amount('commits.acknowledged') + run.amount('commits.unknown');
   },
-  temporaryBytes: ({ metrics }) => read(metrics).total('servers.<server>.temporary.bytes'),
-  walBytes: ({ metrics }) => read(metrics).total('servers.<server>.wal.bytes'),
-  snapshotSeconds: ({ metrics, isOfFailures }) => {
+  temporary_bytes: ({ metrics }) => read(metrics).total('servers.<server>.temporary.bytes'),
+  wal_bytes: ({ metrics }) => read(metrics).total('servers.<server>.wal.bytes'),
+  snapshot_seconds: ({ metrics, isOfFailures }) => {
     const ages = read(metrics).all('servers.<server>.xmin_horizon.age.max');
     return (isOfFailures ? null : highestOf(ages)) ?? Infinity;
   },
-  connectionRate: (witness) => (hasFailures(witness) ? Infinity : connectionRateOf(witness)),
+  connection_rate: (witness) => (hasFailures(witness) ? Infinity : connectionRateOf(witness)),
 };
 
 /** All sessions may connect in the same second, and some connect again after each transaction. */
