@@ -2,6 +2,7 @@
 
 import { simulate, simulateFast } from '../../src/index.ts';
 import { TOO_FEW_STALLED } from '../../src/studies/fast/sampling-error.ts';
+import { MISSES_STALLS } from '../../src/studies/fast/tail-latency.ts';
 import { onceIn, oneOf } from '../../src/testing/choices.ts';
 import { finished, near } from './agreement.ts';
 import { drawScheduled } from './draw-events.ts';
@@ -27,7 +28,7 @@ export function limitsOn(names: readonly string[]): string[] {
 /** Returns a message for each clear check of the full run that the estimate judges otherwise. */
 export function wrongVerdicts(run, windowTransactions, mayBeUndecided = false): string[] {
   const { estimate, full } = bothWays(run, windowTransactions);
-  const isOpen = ({ reason }) => reason === TOO_FEW_STALLED;
+  const isOpen = ({ reason }) => reason === TOO_FEW_STALLED || reason?.startsWith(MISSES_STALLS);
   if (!mayBeUndecided && estimate.slo.filter(isOpen).length > estimate.slo.length / 8)
     return ['too much is undecided'];
   return full.slo.flatMap(({ text, holds, left, right }, index) => {

@@ -45,7 +45,10 @@ export function diskBursts(scenario: Scenario, parts: Parts, activity: DiskActiv
       drainSeconds(disk, hasCredits, requests, bytes / requests, fill),
       streamSeconds(disk, requests, bytes),
     );
-  const hinted = settings.bgwriter_flush_after + settings.checkpoint_flush_after;
+  const writers = read(small.metrics, `servers.${name}.buffers.written_by`);
+  const hinted =
+    (writers.amount('bgwriter') > 0 ? settings.bgwriter_flush_after : 0) +
+    (writers.amount('checkpointer') > 0 ? settings.checkpoint_flush_after : 0);
   const others = hinted > 0 ? drain(hinted / PAGE_BYTES, hinted, 0) : 0;
   const burstOf = (times: number, alone: number, wait: number): DiskBurst => ({
     times,
@@ -64,17 +67,20 @@ export function diskBursts(scenario: Scenario, parts: Parts, activity: DiskActiv
   const zeroing = newFiles > 0 ? drain(1, segment, 0) : 0;
   const ofFiles = burstOf(newFiles, zeroing, zeroing);
 
-  // The windows have the usual writes of a checkpoint, but seldom a full queue of them.
+  // The windows have the usual writes of a checkpoint, but may miss those of two writers at once.
   // A vacuum's WAL can bring checkpoints forward, which then write as fast as they can.
   const vacuums = vacuumsOf(parts, name);
   const counts = read(small.metrics, `servers.${name}.checkpoints`);
   const pages = twin.factor * counts.amount('buffers');
   const hurried = vacuums.length > 0 ? counts.amount('requested') : 0;
-  const written = (count: number): number =>
-    count > 0 ? drain(count, count * PAGE_BYTES, hurried > 0 ? 0 : refilled) : 0;
-  const queue = written(Math.min(pages, DEVICE_QUEUE_REQUESTS));
-  const hurry = hurried > 0 ? written(pages / hurried) : 0;
-  const ofCheckpoints = hurried > 0 ? burstOf(hurried, hurry, queue) : burstOf(1, queue, queue);
+  const written = (count: number, fill: number): number =>
+    count > 0 ? drain(count, count * PAGE_BYTES, fill) : 0;
+  const hurry = hurried > 0 ? written(pages / hurried, 0) : 0;
+  const usual = written(Math.min(pages, hinted / PAGE_BYTES), refilled);
+  const ofCheckpoints =
+    hurried > 0
+      ? burstOf(hurried, hurry, written(DEVICE_QUEUE_REQUESTS, 0))
+      : burstOf(1, usual, usual);
 
   // A vacuum may log an image of each page, and commits wait while those are flushed.
   const buffered = walBufferPages(settings) * PAGE_BYTES;

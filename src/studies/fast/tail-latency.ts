@@ -23,6 +23,8 @@ interface Delay {
   readonly most: number;
 }
 
+export const MISSES_STALLS = '--fast misses short stalls, such as those of vacuums and checkpoints';
+
 /** The bursts may take this part of the requests above a percentile; the rest are slow anyway. */
 const ROOM_ABOVE = 0.5;
 
@@ -51,10 +53,7 @@ export function whyBurstsMayBreak(
     raised.push(`${name} to ${formatSeconds(significant(own + added, 2))}`);
   }
   if (raised.length === 0 || judgeFigures(check, Object.fromEntries(worst)).holds) return null;
-  return (
-    '--fast misses short stalls, such as those of vacuums and checkpoints, which ' +
-    `could raise ${raised.join(' and ')}; run without --fast`
-  );
+  return `${MISSES_STALLS}, which could raise ${raised.join(' and ')}; run without --fast`;
 }
 
 /** Returns the seconds that the delays add to a metric at most. */
