@@ -30,6 +30,7 @@ test.each([
   ['a long formula', { postgresql: { work_mem: '{'.repeat(501) } }, '500 characters'],
   ['a long sum', chain('+', 1001), '1,000 operators'],
   ['a long conjunction', chain('and', 1001), '1,000 operators'],
+  ['a long list', script(`\\set y least(${':x, '.repeat(16)}1)${SELECT}`), '1 to 16 arguments'],
   ['a long script', sets(10_001), '10,000 commands'],
   ['unclosed comments', script(`SELECT ${'/* '.repeat(200_000)}`), 'unterminated comment'],
   ['spaces after a value', { postgresql: `fsync = on${' '.repeat(500_000)}x` }, 'unexpected text'],

@@ -215,9 +215,8 @@ export class ExpressionParser {
       this.tokens.expectSymbol(')');
     }
     if (given.length >= least && given.length <= most) return given;
-    const wanted = Number.isFinite(most) && most > least ? `${least} to ${most}` : `${least}`;
-    const orMore = Number.isFinite(most) ? '' : ' or more';
-    throw new Refusal(token, `takes ${wanted}${orMore} arguments, not ${given.length}`);
+    const wanted = most > least ? `${least} to ${most}` : `${least}`;
+    throw new Refusal(token, `takes ${wanted} arguments, not ${given.length}`);
   }
 
   private cases(): Expression {

@@ -75,9 +75,12 @@ function drawn(draw: Draw, least: number, most: number): PgbenchFunction {
   return { least: count, most: count, isRandom: true, apply, bind };
 }
 
+/** pgbench.c: MAX_FARGS. */
+const MOST_ARGUMENTS = 16;
+
 /** `greatest` and `least` return a double if any argument is a double. */
 function extreme(isBetter: '>' | '<'): PgbenchFunction {
-  return fixed(1, Number.POSITIVE_INFINITY, (values) => {
+  return fixed(1, MOST_ARGUMENTS, (values) => {
     const isDouble = values.some((value) => typeof value === 'number');
     return values
       .map((value) => (isDouble ? toDouble(value) : toInteger(value)))
