@@ -376,10 +376,9 @@ class ScriptParser {
   private storeColumn(place: Token, column: Stored, held: number, mayBeEmpty: boolean): void {
     const { name, guessed } = column;
     const why = `gives :${name} the value 1, because the model cannot compute it`;
-    const warn =
-      guessed === null ? undefined : () => this.warnings.push(warningAt(guessed, why, 'none'));
-    const variable = this.variables.assign(name, warn);
-    if (guessed === null) this.fromResults.add(name);
+    const warn = guessed && (() => this.warnings.push(warningAt(guessed.at, why, guessed.gap)));
+    const variable = this.variables.assign(name, warn ?? undefined);
+    if (guessed?.gap !== 'plan') this.fromResults.add(name);
     const value: Expression['value'] = ({ variables, result }) =>
       mayBeEmpty && result?.isEmpty ? (variables[variable] ?? null) : variables[held];
     this.add(place, { kind: 'set', variable, expression: { isConstant: false, value } });

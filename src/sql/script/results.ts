@@ -7,7 +7,7 @@ import type { Token } from './lexer.ts';
 import type { Expression, Names } from './pgbench/expression.ts';
 import type { Environment } from './pgbench/functions.ts';
 import type { Value } from './pgbench/values.ts';
-import { Refusal } from './problem.ts';
+import { Refusal, type SqlGap } from './problem.ts';
 import { closingBracket, depthChange, splitList, sqlValue } from './statements/computed-values.ts';
 
 /** A column of a table that a statement reads or changes. */
@@ -29,11 +29,16 @@ export interface ResultSource {
 export interface Stored {
   readonly name: string;
   readonly value: Expression;
-  /** The first token of the column, if its value is a guess. */
-  readonly guessed: Token | null;
+  /** If its value is a guess: the first token of the column, and the gap that a use leaves. */
+  readonly guessed: { readonly at: Token; readonly gap: SqlGap } | null;
 }
 
 const AGGREGATES = ['count', 'sum', 'avg', 'min', 'max'];
+/** Totals and times, which choose no row. Any other function may give a key, as nextval does. */
+const GIVES_NO_KEY = [
+  ...[...AGGREGATES, 'coalesce', 'round', 'date_trunc', 'extract'],
+  ...['now', 'clock_timestamp', 'statement_timestamp', 'transaction_timestamp'],
+];
 const LIST_ENDS = ['from', 'where', 'group', 'order', 'limit', 'offset', 'for', 'union', 'having'];
 const KEYWORDS = [
   'null',
@@ -84,7 +89,8 @@ export class ResultReader {
 
   /** `unset`: variables that the script uses and does not set, which may be columns of `*`. */
   stored(unset: readonly string[]): Stored[] {
-    const unknown = (name: string) => ({ name, value: ONE, guessed: this.tokens[0]! });
+    const guessed = { at: this.tokens[0]!, gap: 'none' } as const;
+    const unknown = (name: string): Stored => ({ name, value: ONE, guessed });
     if (this.items === null) return unset.map(unknown);
     return this.items.flatMap((item) => {
       if (item.at(-1)?.text !== '*') return this.named(item);
@@ -107,7 +113,10 @@ export class ResultReader {
     if (name?.kind !== 'name')
       throw new Refusal(item[0]!, 'needs a name to be stored: add AS name');
     const value = this.valueOf(body);
-    return [{ name: name.value, value: value ?? ONE, guessed: value === null ? item[0]! : null }];
+    if (value !== null) return [{ name: name.value, value, guessed: null }];
+    const called = body.filter(({ kind }, at) => kind === 'name' && body[at + 1]?.text === '(');
+    const gap = called.every((each) => isWord(each, ...GIVES_NO_KEY)) ? 'none' : 'plan';
+    return [{ name: name.value, value: ONE, guessed: { at: item[0]!, gap } }];
   }
 
   /** Replaces columns and aggregates by variables, and evaluates the arithmetic that is left. */

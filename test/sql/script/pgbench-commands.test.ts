@@ -100,6 +100,19 @@ describe('\\gset and \\aset', () => {
       expect.stringContaining('gives :t the value 1'),
     ]);
   });
+
+  test.each([
+    ["nextval('s')", 'INSERT INTO pgbench_branches VALUES (:x, 0);', ['plan']],
+    ['gen_random_uuid()', '\\set y :x\nSELECT :y;', ['plan']],
+    ["nextval('s')", 'SELECT 1;', []],
+    ['now()', 'SELECT :x;', []],
+    ['sum(bbalance) FROM pgbench_branches', 'SELECT :x;', []],
+    ['sum(bbalance) FROM pgbench_branches', '\\if :x > 0\nSELECT 1;\n\\endif', ['plan']],
+    ['pg_is_in_recovery()', '\\if :x\nSELECT 1;\n\\endif', ['plan']],
+  ])('the guess for %s, followed by %j, leaves the gaps %j', (query, use, gaps) => {
+    const { warnings } = loadScript(`SELECT ${query.replace(')', ') AS x')} \\gset\n${use}`);
+    expect(warnings.flatMap(({ gap }) => gap ?? [])).toEqual(gaps);
+  });
 });
 
 describe('workload.variables', () => {
