@@ -65,6 +65,27 @@ describe('a latency limit in a scenario with faults', () => {
   });
 });
 
+describe('a separate WAL volume', () => {
+  // The stub writes 100 kB of WAL a second, which is 57 MB in 1.9 cycles of five minutes.
+  const sized = (walSize, size) => {
+    const disk = `hardware.db.disk={kind: gp3, size: 100GB, wal_size: ${walSize}}`;
+    const run = loaded(scenario({ slo: 'errors == 0', size }), [disk]);
+    return findSize(run, stubSimulator({ demands: { app: busy(0.1) } }).simulator);
+  };
+
+  test('that would fill after the short runs leaves their checks undecided', async () => {
+    const size = '{replicas: [0]}';
+    expect(textOf(await sized('64MB', size))).toContain('WAL volume of pg1 has 64 MB');
+    expect(textOf(await sized('96MB', size))).not.toContain('WAL volume');
+  });
+
+  test('that a new disk lacks is reported', async () => {
+    const text = textOf(await sized('64MB', SERIES));
+    expect(text).toContain('one volume for the data and the WAL');
+    expect(text).not.toContain('WAL volume of pg1');
+  });
+});
+
 describe('the recommendation', () => {
   test('has the cores for the bad end of the error range, and leads the report', async () => {
     const sizing = await search({ slo: 'latency.p99 < 1s' }, { demands: { app: busy(1.5) } });

@@ -182,7 +182,8 @@ export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warn
 export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candidate): Warning[] {
   const { run, result } = confirmed![0]!;
   const { choice, cpuError } = winner;
-  const { instance, disk, memoryBytes } = machineOf(run.scenario, plan.current.primary.name);
+  const machine = machineOf(run.scenario, plan.current.primary.name);
+  const { instance, disk, memoryBytes } = machine;
   const { cycleShare = 1 } = winner.confirmation ?? {};
   const isEphemeral =
     instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
@@ -220,6 +221,12 @@ export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candid
       { code: 'trade-off' },
       'this configuration has much less memory than the scenario; only the statements in the ' +
         'workload were considered, so allow for reports and maintenance',
+    ),
+    ...warnIf(
+      plan.current.machine.walVolumeBytes && !machine.walVolumeBytes && hasDisk(choice.storage),
+      { code: 'trade-off' },
+      'this configuration has one volume for the data and the WAL; the separate volume of ' +
+        '`disk.wal_size` was not tested with it',
     ),
     ...growthWarning(plan, winner),
     ...runWarnings(plan, result),

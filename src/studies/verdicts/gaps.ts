@@ -10,6 +10,7 @@ import { gapsArisenIn } from '../../run/judge/run-gaps.ts';
 import type { Requirement } from '../../run/requirements.ts';
 import type { Sample } from '../simulator.ts';
 import { type Judgement, undecided } from './judge.ts';
+import { walVolumeGaps } from './wal-volumes.ts';
 
 /**
  * Sets aside each pass of one of `requirements` that a gap could break: one of `known` that the
@@ -21,7 +22,8 @@ export function withGaps(
   known: readonly Gap[],
   samples: readonly Sample[],
 ): Judgement[] {
-  const arisen = gapsArisenIn(samples.map(({ result }) => result));
+  const results = samples.map(({ result }) => result);
+  const arisen = [...gapsArisenIn(results), ...samples.flatMap(walVolumeGaps)];
   const leftBy = (isOfFailures: boolean): Gap[] =>
     samples.length === 0
       ? known.filter(({ needsFault }) => isOfFailures || !needsFault)
