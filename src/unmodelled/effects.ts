@@ -24,6 +24,8 @@ export const QUANTITIES = [
   'wal_bytes',
   // The age that a snapshot can have reached.
   'snapshot_seconds',
+  // The sessions of all clients.
+  'sessions',
   // The most connections that the clients can have opened in one second.
   'connection_rate',
 ] as const;

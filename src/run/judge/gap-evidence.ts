@@ -54,6 +54,8 @@ const UPPER_BOUNDS: Readonly<Record<Quantity, (witness: Witness) => number>> = {
     const ages = read(metrics).all('servers.<server>.xmin_horizon.age.max');
     return (isOfFailures ? null : highestOf(ages)) ?? Infinity;
   },
+  sessions: ({ scenario }) =>
+    scenario.workload.clients.values().reduce((sum, { count }) => sum + count, 0),
   connection_rate: (witness) => (hasFailures(witness) ? Infinity : connectionRateOf(witness)),
 };
 
