@@ -202,7 +202,7 @@ describe('nested settings', () => {
       ...{ httpchk: '/replica?lag=1MB', redispatch: true, inter: 5 * S },
       ...{ 'timeout connect': 4 * S, 'timeout client': 60 * S },
     });
-    expect(warnings(text).join()).toMatch(/option tcplog: .*default-server port: .*stats socket: /);
+    expect(warnings(text).join()).toMatch(/option tcplog: .*default-server port: .*global.stats: /);
     const primary = minimal('haproxy: {option httpchk: OPTIONS /master}');
     expect(load(primary).scenario.haproxy!.settings.httpchk).toBe('/replica');
     expect(problems(minimal('haproxy: {timeout conect: 1s}'))[0]).toContain('timeout connect?');

@@ -62,7 +62,7 @@ const ini = (line: string) => `pgbouncer: {main: {server: pg1, conf: "${line}"}}
 describe('a key has one effect in a section and in pasted text', () => {
   test.each([
     [
-      ['space if walBytes > 0'],
+      ['space if wal_bytes > 0'],
       'patroni: {slots: {cdc: {type: logical}}}',
       'patroni: {bootstrap: {dcs: {slots: {cdc: {type: logical}}}}}',
     ],
@@ -81,7 +81,7 @@ describe('a key has one effect in a section and in pasted text', () => {
       ini('listen_backlog = 50'),
     ],
     [
-      ['anything if walBytes > 500000000'],
+      ['anything if wal_bytes > 500000000'],
       'cloudnative_pg: {walStorage: {size: 1Gi}}',
       'cloudnative_pg: {spec: {storage: {pvcTemplate: {resources: {requests: {storage: 1G}}}}}}',
     ],

@@ -264,7 +264,8 @@ function trimGlobal(expansion: Expansion): Dropped[] {
     if (!HAPROXY_GLOBAL_KEYS.has(first) || HAPROXY_GLOBAL_KEYS.names.includes(key)) return [];
     const path = ['haproxy', 'global', key];
     const effect = HAPROXY_GLOBAL_KEYS.effectOf(first, value ?? rest.join(' '));
-    const dropped = { name: key, effect, locate: keyAt(expansion, path) };
+    // The rest of a line may be a password.
+    const dropped = { name: first, effect, locate: keyAt(expansion, path) };
     expansion.set(path, undefined);
     return dropped;
   });
