@@ -6,6 +6,7 @@
 import { type Effect, gapWhen, harmless } from './effects.ts';
 import { effectOfHba } from './hba.ts';
 import { KeyTable, whenOn } from './key-table.ts';
+import { POSTGRES_SETTINGS } from './postgres.ts';
 import {
   ACCESS,
   CREATION,
@@ -29,6 +30,19 @@ function effectOfVolume(volume: unknown): Effect {
   const size = /"(?:size|storage)":"([\d.]+)([MGT])i?"/.exec(JSON.stringify(volume ?? null));
   const bytes = size ? Number(size[1]) * 1000 ** ('MGT'.indexOf(size[2]!) + 2) : 0;
   return gapWhen('anything', 'wal_bytes', bytes / 2 || 0);
+}
+
+function effectOfLibraries(list: unknown): Effect {
+  const text = list === undefined ? list : [list].flat().join(',');
+  return POSTGRES_SETTINGS.effectOf('shared_preload_libraries', text);
+}
+
+/** The clients may use any of the roles, so the lowest limit counts. */
+function effectOfManaged(managed: unknown): Effect {
+  const text = JSON.stringify(managed);
+  if (text === undefined || text.includes('"disabledDefaultServices"')) return { gap: 'errors' };
+  const limits = [...text.matchAll(/"connectionLimit":(\d+)/g)].map(([, limit]) => Number(limit));
+  return limits.length === 0 ? ACCESS : gapWhen('errors', 'sessions', Math.min(...limits));
 }
 
 export const CLOUDNATIVE_PG_KEYS = new KeyTable(OF_MANAGER, [
@@ -57,16 +71,11 @@ export const CLOUDNATIVE_PG_KEYS = new KeyTable(OF_MANAGER, [
     harmless('it applies only to a rolling update, which no run has'),
     'primaryUpdateStrategy primaryUpdateMethod',
   ],
-  [
-    harmless('a library acts through its own settings and SQL'),
-    'postgresql.shared_preload_libraries postgresql.extensions',
-  ],
+  [effectOfLibraries, 'postgresql.shared_preload_libraries'],
+  [harmless('an extension acts through its own settings and SQL'), 'postgresql.extensions'],
   [effectOfOwnHba, 'postgresql.pg_hba'],
   [whenOn(gapWhen('waits', 'connection_rate')), 'postgresql.ldap'],
-  [
-    whenMatching(/"connectionLimit":\d|"disabledDefaultServices"/, { gap: 'errors' }, ACCESS),
-    'managed',
-  ],
+  [effectOfManaged, 'managed'],
   [
     whenMatching(/"limits"/, { gap: 'work' }, harmless('requests set no limit on a pod')),
     'resources',

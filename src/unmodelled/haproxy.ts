@@ -15,8 +15,8 @@ import {
   LOGGING,
   NAME,
   OF_PROXY,
+  sessionLimit,
   unlessDefault,
-  whenMatching,
 } from './tool-rules.ts';
 
 const WIRING: Effect = { gap: 'wiring' };
@@ -65,7 +65,7 @@ export const HAPROXY_PROXY_KEYS = new KeyTable(OF_PROXY, [
     option.contstats option.socket-stats`,
   ],
   [NAME, 'description id'],
-  [ADDRESS, 'bind port source default_backend'],
+  [ADDRESS, 'bind server server-template port source default_backend'],
   [harmless('a simulated server keeps its address'), 'resolvers'],
   [ACCESS, 'userlist'],
   [THREADS, 'nbthread'],
@@ -97,22 +97,15 @@ export const HAPROXY_PROXY_KEYS = new KeyTable(OF_PROXY, [
     load-server-state-from-file`,
   ],
   [unlessDefault({ gap: 'errors' }, 'tcp'), 'mode'],
-  [connectionRateLimit, 'rate-limit backlog'],
+  [connectionRateLimit, 'rate-limit'],
+  [sessionLimit('waits'), 'backlog'],
   [{ gap: 'errors' }, 'tcp-request tcp-response disabled'],
   [
     WIRING,
     `http-check tcp-check external-check agent-port use_backend use-server stick option
     http-check.* option.tcp-check option.pgsql-check option.external-check option.httpchk`,
   ],
-  // These can hold options and whole sections, which are not read there.
-  [
-    whenMatching(
-      /\b(?:max(?:conn|queue)|\w*inter|fall|rise|on-[a-z]+|backup|weight|disabled|slowstart)\b/,
-      OF_PROXY,
-      ADDRESS,
-    ),
-    'server server-template',
-  ],
+  // These can hold whole sections, which are not read there.
   [OF_PROXY, 'listen backend filter'],
 ]);
 
@@ -126,7 +119,7 @@ export const HAPROXY_BIND_KEYS = new KeyTable(OF_PROXY, [
     strict-sni no-sslv3 no-tlsv10 no-tlsv11 no-tls-tickets`,
   ],
   [harmless('it only changes how a connection begins'), 'accept-proxy defer-accept tfo'],
-  [connectionRateLimit, 'backlog'],
+  [sessionLimit('waits'), 'backlog'],
   [OF_PROXY, 'maxconn'],
 ]);
 
@@ -144,10 +137,9 @@ export const HAPROXY_SERVER_KEYS = new KeyTable(OF_PROXY, [
     'init-addr resolvers resolve-prefer resolve-opts resolve-net',
   ],
   [ONLY_HTTP, 'cookie pool-max-conn pool-purge-delay'],
-  [
-    harmless('it only changes how a connection begins'),
-    'send-proxy send-proxy-v2 check-send-proxy tfo',
-  ],
+  [harmless('it only changes how a connection begins'), 'check-send-proxy tfo'],
+  // PostgreSQL does not speak the PROXY protocol.
+  [WIRING, 'send-proxy send-proxy-v2'],
   [DEFAULT, 'enabled no-backup'],
   [harmless('it acts only through agent-check'), 'agent-port agent-addr agent-send'],
   [

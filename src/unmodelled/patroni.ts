@@ -86,7 +86,8 @@ export const PATRONI_RECOVERY_KEYS = new KeyTable(OF_MANAGER, [
 ]);
 
 const CALLBACKS = new KeyTable(OF_MANAGER, [
-  [PROMOTION_HOOK, 'on_role_change on_start on_stop'],
+  // Patroni does not wait for a callback, so none can refuse a promotion.
+  [whenOn(gapWhen('failover', 'promotions')), 'on_role_change on_start on_stop'],
   [harmless('Patroni does not wait for it, and no role changes'), 'on_reload on_restart'],
 ]);
 

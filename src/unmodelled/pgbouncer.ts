@@ -16,6 +16,7 @@ import {
   LOGGING,
   NAME,
   OF_PROXY,
+  sessionLimit,
   unlessDefault,
   whenBelow,
 } from './tool-rules.ts';
@@ -24,19 +25,21 @@ import {
 const TRIVIAL =
   /^(?:select 1|set (?:search_path|time ?zone|application_name|datestyle)\b[^;]*)? ?;?$/i;
 
+const LARGEST_MESSAGE = 1024 * 1024 * 1024 - 1;
+
 const NOT_SENT = harmless('it only concerns parameters that simulated clients do not send');
 
 /** The effects of the settings that every file has, which are not worth a warning. */
 export const OF_EVERY_FILE: readonly Effect[] = [ADDRESS, FILE, NAME, LOGGING, ACCESS, NOT_SENT];
 
-/** These levels wait for no more than the default does. */
 const COMMIT_LEVEL = /^set synchronous_commit(?: ?= ?| to )'?(on|off|local|remote_write)'? ?;?$/i;
 
 function effectOfConnectQuery(value: unknown): Effect {
   const query = String(value).trim().replace(/\s+/g, ' ');
   const level = COMMIT_LEVEL.exec(query)?.[1]?.toLowerCase();
-  if (level === 'on') return harmless('it restates the default');
-  if (level !== undefined) return { gap: 'durability' };
+  // The server's own level is unknown here. A higher one waits longer; a lower one loses more.
+  if (level === 'off') return { gap: 'durability' };
+  if (level !== undefined) return gapWhen(level === 'on' ? 'waits' : 'anything', 'writes');
   return TRIVIAL.test(query)
     ? harmless('it changes nothing that is simulated')
     : { gap: 'anything' };
@@ -70,10 +73,15 @@ export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
   [effectOfConnectQuery, 'connect_query'],
   [unlessDefault(FAILOVER, 'select 1', 'select 1;', ';', '<empty>'), 'server_check_query'],
   [unlessDefault(gapWhen('work', 'connection_rate'), 4096), 'scram_iterations'],
+  // Even level 1 logs the time of each statement.
   [whenOn({ gap: 'work' }), 'verbose'],
-  [whenBelow(2_147_483_647, { gap: 'errors' }), 'max_packet_size'],
   [
-    whenOn({ gap: 'errors' }),
-    'disable_pqexec max_db_client_connections max_user_client_connections',
+    (value) =>
+      Number(value) >= LARGEST_MESSAGE
+        ? harmless('PostgreSQL accepts no larger message')
+        : { gap: 'errors' },
+    'max_packet_size',
   ],
+  [sessionLimit('errors'), 'max_db_client_connections max_user_client_connections'],
+  [whenOn({ gap: 'errors' }), 'disable_pqexec'],
 ]);

@@ -1,5 +1,5 @@
 /** The effects and rules that the tables of several tools share. */
-import { type Effect, type GapEffect, gapWhen, harmless } from './effects.ts';
+import { type Effect, type GapEffect, type GapKind, gapWhen, harmless } from './effects.ts';
 import { type KeyTable, type Rule, whenOn } from './key-table.ts';
 
 /** The reach of an HA manager or its DCS: failover and lost commits, after a fault. */
@@ -47,6 +47,14 @@ export function connectionRateLimit(value: unknown): Effect {
   return limit === 0
     ? harmless('it is turned off')
     : gapWhen('waits', 'connection_rate', limit || 0);
+}
+
+/** Returns the rule of a limit on connections at one time, where 0 means no limit. */
+export function sessionLimit(gap: GapKind): Rule {
+  return (value) =>
+    Number(value) === 0
+      ? harmless('it is turned off')
+      : gapWhen(gap, 'sessions', Number(value) || 0);
 }
 
 /** Returns the rule of a key whose value is a map of the keys in `table`. */

@@ -59,6 +59,16 @@ test.each([
 
 const ini = (line: string) => `pgbouncer: {main: {server: pg1, conf: "${line}"}}`;
 
+const commitLevel = (level: string) =>
+  ini(`[databases]\\nshop = connect_query='SET synchronous_commit = ${level}'`);
+
+test('no warning repeats the arguments of a line of global', () => {
+  const { warnings } = load('haproxy: {global: {setenv PGPASSWORD hunter2: null}}');
+  const texts = warnings.map(({ what, why }) => `${what} ${why}`).join();
+  expect(texts).toContain('setenv');
+  expect(texts).not.toContain('hunter2');
+});
+
 describe('a key has one effect in a section and in pasted text', () => {
   test.each([
     [
@@ -69,6 +79,11 @@ describe('a key has one effect in a section and in pasted text', () => {
     [
       ['management if promotions > 0'],
       'patroni: {postgresql: {pre_promote: /fence.sh}}',
+      'patroni: {bootstrap: {dcs: {postgresql: {pre_promote: /fence.sh}}}}',
+    ],
+    [
+      ['failover if promotions > 0'],
+      'patroni: {postgresql: {callbacks: {on_start: /vip.sh}}}',
       'patroni: {bootstrap: {dcs: {postgresql: {callbacks: {on_role_change: /vip.sh}}}}}',
     ],
     [
@@ -90,12 +105,38 @@ describe('a key has one effect in a section and in pasted text', () => {
       'pgbouncer: {main: {server: pg1, cancel_wait_timeout: 1}}',
       ini('cancel_wait_timeout = 9'),
     ],
+    [
+      ['waits'],
+      'haproxy: {bind: "*:5000 ssl maxconn 1"}',
+      'haproxy: {frontend: {"bind *:5000 maxconn 1": null}}',
+      'haproxy: {server: [pg1 a:5432 check, pg2 b:5432 weight 9]}',
+      'haproxy: {server: {pg1: {maxconn: 1}}}',
+    ],
+    [
+      ['waits if sessions > 900'],
+      'haproxy: {backlog: 900}',
+      'haproxy: {bind: "*:5000 backlog 900"}',
+    ],
+    [
+      ['errors if sessions > 900'],
+      'cloudnative_pg: {managed: {roles: [{connectionLimit: 1000}, {connectionLimit: 900}]}}',
+      ini('max_db_client_connections = 900'),
+      ini('max_user_client_connections = 900'),
+    ],
+    [['work'], 'cloudnative_pg: {postgresql: {shared_preload_libraries: [pg_cron, invented]}}'],
+    [['waits if writes > 0'], commitLevel('on')],
+    [['anything if writes > 0'], commitLevel('local'), commitLevel('remote_write')],
+    [['durability'], commitLevel('off')],
+    [['errors'], ini('max_packet_size = 1000')],
     [['errors'], 'haproxy: {mode: http}', 'haproxy: {defaults: {mode http: null}}'],
     [
       ['wiring'],
       'haproxy: {option: [tcplog, pgsql-check user app]}',
       'haproxy: {option pgsql-check: user app}',
       'haproxy: {default-server: inter 1s track other}',
+      'haproxy: {default-server: inter 1s send-proxy}',
+      'haproxy: {server: pg1 a:5432 send-proxy-v2}',
+      'haproxy: {server: pg1 a:5432 agent-check agent-port 9}',
     ],
     [
       ['anything'],
@@ -127,6 +168,9 @@ test.each([
   'patroni: {consul: {host: a}}\nconsul: {}',
   'patroni: {bootstrap: {method: restore, restore: {command: a}}}',
   ini('cancel_wait_timeout = 10'),
+  ini('max_packet_size = 1073741824'),
+  'haproxy: {bind: "*:5000 ssl crt a.pem", server: pg1 a:5432 check port 8008}',
+  'cloudnative_pg: {postgresql: {shared_preload_libraries: [pg_cron, timescaledb]}}',
   "repmgr: {promote_command: 'repmgr standby promote -f a', degraded_monitoring_timeout: -1}",
   'cloudnative_pg: {instances: 2, enablePDB: true, postgresql: {pg_hba: [host a a all md5]}}',
   'haproxy: {mode: tcp, option: [tcplog, dontlognull], global: {maxconnrate: 0, daemon: true}}',

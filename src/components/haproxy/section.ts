@@ -39,8 +39,9 @@ import {
   HAPROXY_SERVER_KEYS,
 } from '../../unmodelled/haproxy.ts';
 import type { KeyTable } from '../../unmodelled/key-table.ts';
-import { plainNames } from '../../unmodelled/tool-rules.ts';
+import { combined, plainNames } from '../../unmodelled/tool-rules.ts';
 import { clusterKey } from '../routed-cluster.ts';
+import { effectsOfOptions } from './line-options.ts';
 
 const DESCRIPTIONS: Descriptions = {
   inter: 'the time between health checks',
@@ -117,7 +118,11 @@ const UNREAD = plainNames(HAPROXY_PROXY_KEYS)
 /** The unread keys of a proxy section, by their names in a scenario. */
 export const PROXY_KEYS: Pick<KeyTable, 'names' | 'effectOf'> = {
   names: UNREAD,
-  effectOf: (key, value) => HAPROXY_PROXY_KEYS.effectOf(key.replace(' ', '.'), value),
+  effectOf: (key, value) =>
+    combined([
+      HAPROXY_PROXY_KEYS.effectOf(key.replace(' ', '.'), value),
+      ...linesOf(key, value).flatMap(effectsOfOptions),
+    ]),
 };
 
 /** The keywords that are not settings. `expand` turns some of their lines into settings. */
@@ -305,9 +310,12 @@ function rewrite(expansion: Expansion, path: Path, lines: readonly string[][]): 
   };
   const locate = keyAt(expansion, path);
   expansion.set(path, undefined);
-  return read.flatMap((line): Dropped[] => {
+  return read.flatMap((line, at): Dropped[] => {
     if (line.kind === 'setting') add(line.name, line.value);
-    if (line.kind === 'ignored') return [{ name: line.keyword, effect: line.effect, locate }];
+    if (line.kind === 'ignored') {
+      const effect = combined([line.effect, ...effectsOfOptions(lines[at]!)]);
+      return [{ name: line.keyword, effect, locate }];
+    }
     // The primary's port always asks for /primary; `httpchk` is the check of the replicas' port.
     if (line.kind !== 'check' || isPrimaryCheck(line.uri)) return [];
     if (typeof parseCheck(line.uri) === 'string')
