@@ -192,6 +192,14 @@ test.each([
 });
 
 describe('repmgr', () => {
+  test.each([
+    [1, true],
+    [0, undefined],
+  ])('a guessed standby follows use_replication_slots=%i', async (value, slot) => {
+    const { servers } = (await imported(node(1, `use_replication_slots=${value}`))).written;
+    expect([servers.n1.slot, servers.pg2.slot]).toEqual([undefined, slot]);
+  });
+
   test('the files give the nodes, the witness and the slowest settings, in any order', async () => {
     const files = [
       node(1, "location='east'"),

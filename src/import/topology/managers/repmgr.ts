@@ -63,6 +63,11 @@ export function addRepmgr(
         fix: 'also import the file that starts it, or leave its file out',
       });
   }
+  // A standby without a file of its own is taken to be configured like the other nodes.
+  if (nodes.some(({ values }) => usesSlots(values)))
+    for (const name of draft.keys(['servers']))
+      if (!servers.includes(name) && draft.get(['servers', name, 'standby_of']) !== undefined)
+        draft.set(['servers', name, 'slot'], draft.get(['servers', name, 'slot']) ?? true);
   const [witness, ...more] = all.filter(({ isWitness }) => isWitness);
   if (!isListed) addLocations(draft, witness ? [...nodes, witness] : nodes, servers);
   if (witness !== undefined) addWitness(draft, directory, witness, nodes);
@@ -133,10 +138,13 @@ function addNodeSettings(draft: Draft, server: string, { source, values }: Repmg
     draft.notes.warning(source, `with manual failover, ${server} ${effect}`, 'none');
   }
   if (draft.get(['servers', server, 'standby_of']) === undefined) return;
-  if (/^(?:1|true|on|yes)$/i.test(values.get('use_replication_slots') ?? ''))
-    draft.set(['servers', server, 'slot'], true);
+  if (usesSlots(values)) draft.set(['servers', server, 'slot'], true);
   const delay = 'recovery_min_apply_delay';
   if (isDelayed(values)) draft.set(['servers', server, delay], values.get(delay));
+}
+
+function usesSlots(values: RepmgrNode['values']): boolean {
+  return /^(?:1|true|on|yes)$/i.test(values.get('use_replication_slots') ?? '');
 }
 
 function zoneOf({ values }: RepmgrNode): string {
