@@ -4,6 +4,7 @@ import { failuresOf } from '../../src/components/failures/catalog.ts';
 import { stepsFor } from '../../src/components/formats/catalog.ts';
 import { assumptionsOf } from '../../src/run/assumptions.ts';
 import { simulate } from '../../src/run/simulate.ts';
+import { unreadOf } from '../../src/scenario/unread.ts';
 import { estimateRestores } from '../../src/studies/failover/restore.ts';
 import { load } from '../scenario/support.ts';
 import { importTexts } from './harness.ts';
@@ -21,6 +22,11 @@ async function imported(...files: unknown[]) {
   const [{ settings }] = scenario.servers.values();
   const codes = assumptionsOf(runs[0]).map(({ code }) => code);
   return { written: parse(result.scenario), notes, policy, settings, codes };
+}
+
+async function gapsOf(...files: unknown[]) {
+  const { written } = await imported(...files);
+  return unreadOf(written).map(({ affects, when }) => ({ affects, when }));
 }
 
 describe('backups that no source describes', () => {
@@ -173,6 +179,14 @@ describe("the fields of a cloud's description", () => {
     const warning = new RegExp(`^warning: .*${text}`, 'm');
     expect((await imported(unusual)).notes).toMatch(warning);
     expect((await imported(usual)).notes).not.toMatch(warning);
+  });
+
+  test.each([
+    rds({ DBInstanceStatus: 'stopped' }),
+    sql({ state: 'SUSPENDED' }),
+    azure({ state: 'Stopped' }),
+  ])('a server that is out of service leaves latency open (%#)', async (file) => {
+    expect(await gapsOf(file)).toContainEqual({ affects: ['downtime', 'waits'] });
   });
 
   test.each([

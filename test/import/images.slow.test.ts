@@ -201,7 +201,9 @@ test.each([
 ])('the storage of postgres:%i with %j is reported as "%s"', async (version, keys, text) => {
   const services = { db: { image: `postgres:${version}`, ...keys } };
   const volumes = { d: null, memory: { driver_opts: { type: 'tmpfs', device: 'tmpfs' } } };
-  const { notes } = await imported({}, { 'compose.yml': stringify({ services, volumes }) });
+  const files = { 'compose.yml': stringify({ services, volumes }) };
+  const { notes, undecided } = await imported({}, files);
+  expect(undecided.includes('waits')).toBe(text === 'refuses to start');
   expect(/no named volume|refuses to start|in tmpfs/.exec(notes)?.[0] ?? '').toBe(text);
 });
 

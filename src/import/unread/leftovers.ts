@@ -21,6 +21,10 @@ const REACH = {
   damage: { affects: OUTCOMES, improves: [], when: 'faults' },
   /** Something that may stop writes even while nothing fails, and shortens no outage. */
   outage: { affects: ['downtime'], improves: [] },
+  /** A server or a proxy that is out of service, and so answers no request. */
+  stopped: { affects: ['downtime', 'waits'], improves: [] },
+  /** A server that cannot start at all, and so has neither answers nor data. */
+  broken: { affects: [...OUTCOMES, 'waits'], improves: [] },
   /** Something that can only weaken the commits of a session. */
   session: { affects: ['loss'], improves: [] },
   /** A server that may not have the copy of the data on which the scenario counts. */

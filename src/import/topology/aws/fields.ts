@@ -52,7 +52,7 @@ export const RDS_FIELDS: FieldList = {
       paths: 'DBInstanceStatus Status',
       usual: /^(?:available|backing-up|storage-optimization|configuring-.*)$/,
       says: NOT_RUNNING,
-      kind: 'outage',
+      kind: 'stopped',
     },
     {
       paths: 'StatusInfos.Normal',

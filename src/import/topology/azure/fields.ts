@@ -12,7 +12,7 @@ export const AZURE_FIELDS: FieldList = {
     [NAME, 'resourceGroup private_dns_zone_id'],
   ),
   warned: [
-    { paths: 'state', usual: /^Ready$/i, says: NOT_RUNNING, kind: 'outage' },
+    { paths: 'state', usual: /^Ready$/i, says: NOT_RUNNING, kind: 'stopped' },
     {
       paths: 'highAvailability.state',
       usual: /^(?:Healthy|NotEnabled)$/i,

@@ -70,7 +70,7 @@ function toolLoads({ source }: Place, loaders: Loaders, layout: Layout, notes: N
     notes.leftOver(source, {
       name: basename(source),
       what: `${basename(source)} ${what} and does not start without it`,
-      kind: 'outage',
+      kind: 'stopped',
       fix: 'mount it there',
     });
   return false;

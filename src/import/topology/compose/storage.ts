@@ -77,7 +77,7 @@ export function reportStorage(
   const refusing = all.filter((each) => refusesMount(each, mountsOf(each, documents)));
   if (refusing.length > 0)
     notes.leftOver(source, {
-      kind: 'hazard',
+      kind: 'broken',
       name: 'data_mount',
       what:
         `the image of ${listOf(refusing.map(({ name }) => name))} refuses to start with a mount ` +

@@ -42,12 +42,12 @@ export const CLOUD_SQL_FIELDS: FieldList = {
     [CREATION, 'clone restore_backup_context'],
   ),
   warned: [
-    { paths: 'state', usual: /^RUNNABLE$/, says: NOT_RUNNING, kind: 'outage' },
-    { paths: 'settings.activationPolicy', usual: /^ALWAYS$/, says: NOT_RUNNING, kind: 'outage' },
+    { paths: 'state', usual: /^RUNNABLE$/, says: NOT_RUNNING, kind: 'stopped' },
+    { paths: 'settings.activationPolicy', usual: /^ALWAYS$/, says: NOT_RUNNING, kind: 'stopped' },
     {
       paths: 'suspensionReason outOfDiskReport.sqlMinRecommendedIncreaseSizeGb',
       says: NOT_RUNNING,
-      kind: 'outage',
+      kind: 'stopped',
     },
     {
       paths: 'failoverReplica.available',
@@ -96,12 +96,12 @@ export const ALLOYDB_FIELDS: FieldList = {
     [PROVISIONING, 'skip_await_major_version_upgrade'],
   ),
   warned: [
-    { paths: 'state', usual: /^READY$/, says: NOT_RUNNING, kind: 'outage' },
+    { paths: 'state', usual: /^READY$/, says: NOT_RUNNING, kind: 'stopped' },
     {
       paths: 'activationPolicy',
       usual: /^(?:ALWAYS|.*UNSPECIFIED)$/,
       says: NOT_RUNNING,
-      kind: 'outage',
+      kind: 'stopped',
     },
     {
       paths: 'connectionPoolConfig.enabled',

@@ -39,7 +39,7 @@ const TOGETHER: Warning = [
 ];
 const POOLS: Warning = ['queue', 'is left out; add its pool settings to the pgbouncer section'];
 const PAUSED: Warning = [
-  'outage',
+  'stopped',
   'makes PgBouncer hold all clients, but the scenario shows it in service',
 ];
 const SLOTS: Warning = ['slot', 'is left out, with the WAL that its replication slots retain'];

@@ -61,7 +61,7 @@ export function referenced(
 /** Records that the manifest takes the cluster out of service, which a scenario cannot show. */
 export function noteStopped({ source }: Resource, why: string, draft: Draft): void {
   draft.notes.leftOver(source, {
-    kind: 'outage',
+    kind: 'stopped',
     name: 'stopped',
     what: `${why}; the scenario shows the cluster in service`,
     fix: 'import the manifest as it is in service',
