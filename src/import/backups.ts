@@ -1,13 +1,17 @@
 /** Writes the backups that pgBackRest's files or `archive_command` show, or notes that none do. */
 import { SERVICE_SECTIONS } from '../components/services/catalog.ts';
 import { counted } from '../kernel/format.ts';
+import { gapWhen } from '../unmodelled/effects.ts';
 import { type Draft, isMap, scenarioName } from './draft.ts';
 import type { Directory } from './topology/cluster.ts';
 import { type Layout, sharesMachine } from './topology/compose/machines.ts';
 import type { Repositories, Repository } from './topology/pgbackrest.ts';
+import { unreadOfEffect } from './unread/leftovers.ts';
 
 /** A duration in a scenario is at most 104 days. */
 const MOST_DAYS = 100;
+/** An archive grows by whole segments of WAL. */
+const FILLS_DISK = gapWhen('space', 'wal_bytes', 16 * 2 ** 20);
 const DISCARDS = /^(?:(?:\/usr)?(?:\/bin\/)?true|cd \.|exit 0|:)\s*(?:[;#].*)?$/;
 const COPIES = /^(?:(?:test|\[|mkdir) [^&]*&& *)*(?:\S*\/)?(?:cp|gzip|cat) [^|&;]*$/;
 /** Captures the host to which a command sends the WAL. */
@@ -89,6 +93,12 @@ function addRepositories(
     const text = `the backups are on the database's host, and are lost with it; ${fix}`;
     notes.guessed(source, text, 'backup-place', ['backup', 'repository']);
   } else notes.mapped(source, 'backups outside the database hosts');
+  if (outside.length < all.length) {
+    const what =
+      "the WAL archive is on a database's host, and its use of the disk is not simulated";
+    const fix = 'if it has a volume of its own, delete its entry in `unread`';
+    notes.unread(source, unreadOfEffect(FILLS_DISK, { name: 'local_archive', what, fix }));
+  }
   addRetention(source, outside.length > 0 ? outside : all, draft);
   addCopy(source, outside, draft);
   // The section's default of a minute would lose less than PostgreSQL's, which waits for a segment.

@@ -67,6 +67,14 @@ describe('pgbackrest.conf', () => {
     expect(codes.includes('backup-place')).toBe(isLocal);
   });
 
+  test.each([
+    ["archive_mode = on\narchive_command = 'cp %p /a/%f'", true],
+    [conf(`repo1-path=/b\n${bucket(2, 'eu-west-1')}`), true],
+    [conf('repo1-host=vault'), false],
+  ])('only an archive on a server leaves its disk use open (%#)', async (file, isOpen) => {
+    expect(await gapsOf(file)).toEqual(isOpen ? [{ affects: ['space'], when: 'wal_bytes' }] : []);
+  });
+
   test('a retention in days is read, and one in backups is assumed', async () => {
     const timed = await imported(conf('repo1-retention-full=9\nrepo1-retention-full-type=time'));
     expect(timed.policy.retention).toBe(9 * DAY);
