@@ -8,9 +8,12 @@ import {
   LOGGING,
   NAME,
   OF_BACKUPS,
+  SLOW_ARCHIVER,
   unlessDefault,
   whenMatching,
 } from './tool-rules.ts';
+
+const FAST = harmless('it compresses no more slowly than the default, gzip at level 6');
 
 const PGBACKREST_KEYS = new KeyTable(OF_BACKUPS, [
   [NAME, 'stanza annotation'],
@@ -24,9 +27,11 @@ const PGBACKREST_KEYS = new KeyTable(OF_BACKUPS, [
   [ACCESS, 'repo1-cipher-* tls-* neutral-umask allow-root backup-user backup-cmd backup-ssh-port'],
   [
     harmless('it only changes the rates of transfers, which the scenario assumes'),
-    `archive-async archive-get-queue-max buffer-size compress compress-* delta process-max priority
+    `archive-async archive-get-queue-max buffer-size compress delta process-max priority
     repo1-block* repo1-bundle* repo1-hardlink repo1-symlink sck-* tcp-*`,
   ],
+  [whenMatching(/bz2/, SLOW_ARCHIVER, FAST), 'compress-type'],
+  [(level) => (Number(level) <= 6 ? FAST : SLOW_ARCHIVER), 'compress-level*'],
   [
     harmless('it only says how a backup begins, checks its files or resumes'),
     `start-fast stop-auto backup-standby resume checksum-page page-header-check archive-copy

@@ -8,6 +8,8 @@ export const OF_MANAGER: GapEffect = { gap: 'management' };
 export const OF_PROXY: GapEffect = { gap: 'waits' };
 /** The reach of a section that describes backups. */
 export const OF_BACKUPS: GapEffect = { gap: 'restore' };
+/** A compression with which the archiver can fall behind, once there are several WAL segments. */
+export const SLOW_ARCHIVER: GapEffect = gapWhen('work', 'wal_bytes', 32 * 1024 * 1024);
 
 export const FAILOVER: GapEffect = { gap: 'failover' };
 /** A script that runs at a promotion. It can delay or refuse it, fence, or move an address. */

@@ -75,6 +75,28 @@ describe('pgbackrest.conf', () => {
     expect(await gapsOf(file)).toEqual(isOpen ? [{ affects: ['space'], when: 'wal_bytes' }] : []);
   });
 
+  const operator = (apiVersion: string, kind: string, spec: object) => ({
+    ...{ apiVersion, kind, metadata: { name: 'a' } },
+    spec: { instances: 2, ...spec },
+  });
+  const barman = (compression: string) =>
+    operator('postgresql.cnpg.io/v1', 'Cluster', {
+      backup: { barmanObjectStore: { destinationPath: 's3://b', wal: { compression } } },
+    });
+  const stackgres = (compression: string) =>
+    operator('stackgres.io/v1', 'SGCluster', { configurations: { backups: [{ compression }] } });
+
+  test.each([
+    [conf('compress-type=bz2'), conf('compress-type=zst')],
+    [conf('compress-level=9'), conf('compress-level=6')],
+    [barman('bzip2'), barman('gzip')],
+    [stackgres('lzma'), stackgres('lz4')],
+  ])('only a slow compression leaves the backlog open (%#)', async (slow, fast) => {
+    const gap = { affects: ['work'], when: 'wal_bytes' };
+    expect(await gapsOf(slow)).toContainEqual(gap);
+    expect(await gapsOf(fast)).not.toContainEqual(gap);
+  });
+
   test('a retention in days is read, and one in backups is assumed', async () => {
     const timed = await imported(conf('repo1-retention-full=9\nrepo1-retention-full-type=time'));
     expect(timed.policy.retention).toBe(9 * DAY);

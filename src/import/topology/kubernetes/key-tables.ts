@@ -16,6 +16,8 @@ import {
   OF_MANAGER,
   OF_PROXY,
   REBUILD,
+  SLOW_ARCHIVER,
+  whenMatching,
 } from '../../../unmodelled/tool-rules.ts';
 import { group, paths } from '../unread-keys.ts';
 import type { ResourceKeys } from './keys.ts';
@@ -50,13 +52,15 @@ const SCHEDULING = harmless('it only says whether a pod may be scheduled or evic
 const UPDATE = harmless('it applies only to an update, which no run has');
 const OBJECTS = harmless('it only creates roles, databases or extensions');
 const BACKUP_JOB = harmless('it only says where and how a backup is taken and stored');
+const COMPRESSION = whenMatching(/"(?:bzip2|xz|lzma)"/, SLOW_ARCHIVER, BACKUP_JOB);
 
 /** The keys of Barman's object store at `parent`. */
 function objectStore(parent: string): Part {
   return {
     read: `${parent}.endpointURL`,
     groups: [
-      group(BACKUP_JOB, `${parent}: destinationPath serverName data wal tags historyTags`),
+      group(BACKUP_JOB, `${parent}: destinationPath serverName data tags historyTags`),
+      [COMPRESSION, `${parent}.wal`],
       group(ACCESS, `${parent}: endpointCA s3Credentials azureCredentials googleCredentials`),
     ],
   };
@@ -359,10 +363,11 @@ const STACKGRES = joined(
       ),
       group(
         BACKUP_JOB,
-        `configurations.backups: compression performance path timeout reconciliationTimeout
+        `configurations.backups: performance path timeout reconciliationTimeout
         configurations.backups: maxRetries volumeSnapshotClass fastVolumeSnapshot
         configurations.backups.retainWalsForUnmanagedLifecycle`,
       ),
+      [COMPRESSION, 'configurations.backups.compression'],
       [OF_BACKUPS, 'configurations.backups.*'],
       [OF_PROXY, 'configurations.pooling.*'],
     ],
