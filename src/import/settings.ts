@@ -46,7 +46,7 @@ export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue
       if (fact && !isSettable(fact)) continue;
       if (fact === undefined || !isUsed(fact.name)) {
         if (!noteGap(draft, name, given, version)) unused.push(name);
-      } else if (name === 'synchronous_standby_names' && /\$[{A-Z]/.test(String(given.value)))
+      } else if (hasVariable(fact, given.value))
         noteUnusable(draft.notes, source, name, 'its value has a variable');
       else if (isFormula(fact, given.value)) {
         draft.set(['postgresql', name], given.value);
@@ -70,6 +70,13 @@ export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue
     }
   }
   return chosen;
+}
+
+/** Whether a template's variable stands in a value. A formula of RDS may also begin with `${`. */
+function hasVariable(fact: SettingFact, value: Given['value']): boolean {
+  if (fact.name === 'synchronous_standby_names') return /\$[{A-Z]/.test(String(value));
+  const variable = /\$\{(?!DBInstance|AllocatedStorage)[a-z_]\w*[}:?-]/i;
+  return isFormula(fact, value) && variable.test(value);
 }
 
 /** Records the gap of a setting that the model does not use. Returns false if it has none. */

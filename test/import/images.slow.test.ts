@@ -231,3 +231,12 @@ test.each([
   );
   expect([written.repmgr.failover, notes.includes('starts repmgrd')]).toEqual([failover, isOpen]);
 });
+
+test.each([
+  ['POSTGRES_MAX_CONNECTIONS', true],
+  ['LIMIT:-100', true],
+  ['DBInstanceClassMemory/9531392', false],
+])('a setting in a template tells %s from a formula', async (inner, isVariable) => {
+  const { notes } = await importTexts({ 'postgresql.conf': `max_connections = '\${${inner}}'` });
+  expect(notes.some(({ text }) => text.includes('has a variable'))).toBe(isVariable);
+});
