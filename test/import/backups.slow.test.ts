@@ -4,7 +4,6 @@ import { failuresOf } from '../../src/components/failures/catalog.ts';
 import { stepsFor } from '../../src/components/formats/catalog.ts';
 import { assumptionsOf } from '../../src/run/assumptions.ts';
 import { simulate } from '../../src/run/simulate.ts';
-import { unreadOf } from '../../src/scenario/unread.ts';
 import { estimateRestores } from '../../src/studies/failover/restore.ts';
 import { load } from '../scenario/support.ts';
 import { importTexts } from './harness.ts';
@@ -21,12 +20,13 @@ async function imported(...files: unknown[]) {
   const [policy] = scenario.backups.values();
   const [{ settings }] = scenario.servers.values();
   const codes = assumptionsOf(runs[0]).map(({ code }) => code);
-  return { written: parse(result.scenario), notes, policy, settings, codes };
+  const unread = result.notes.flatMap((note) => note.unread ?? []);
+  return { written: parse(result.scenario), notes, policy, settings, codes, unread };
 }
 
 async function gapsOf(...files: unknown[]) {
-  const { written } = await imported(...files);
-  return unreadOf(written).map(({ affects, when }) => ({ affects, when }));
+  const { unread } = await imported(...files);
+  return unread.map(({ affects, when }) => ({ affects, when }));
 }
 
 describe('backups that no source describes', () => {
