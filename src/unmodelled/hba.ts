@@ -1,6 +1,11 @@
 /** Judges the lines of pg_hba.conf that an HA manager writes, whose addresses a run lacks. */
 import { type Effect, harmless } from './effects.ts';
 
+/** The effect of lines that admit clients only from the server's own host, such as a pooler. */
+export const ONLY_LOCAL_CLIENTS: Effect = { gap: 'errors' };
+
+const LOOPBACK = /^(?:127\.[\d./]+|::1(?:\/128)?|localhost|samehost)$/;
+
 /**
  * Returns the effect of ignoring `lines`. The simulated clients are taken to be among those that
  * the lines admit, unless they admit none, or reject some before they admit others.
@@ -14,6 +19,7 @@ export function effectOfHba(lines: unknown): Effect {
     .filter(([type]) => type !== '')
     .map(([type, database = '', user, ...rest]) => ({
       isRemote: type !== 'local',
+      isLoopback: LOOPBACK.test(rest[0] ?? ''),
       isOfStandbys: database.split(',').includes('replication'),
       isOfClients: database !== 'replication',
       admits: !rest.includes('reject'),
@@ -28,5 +34,10 @@ export function effectOfHba(lines: unknown): Effect {
   const ofClients = letsIn(entries.filter(({ isOfClients }) => isOfClients));
   const ofStandbys = letsIn(entries.filter((each) => each.isOfStandbys && each.isRemote));
   if (!ofClients) return { gap: ofStandbys ? 'errors' : 'anything' };
+  const remote = entries.filter(({ isRemote, admits }) => isRemote && admits);
+  // If the standbys too come from the loopback address, everything runs on one host.
+  const isOneHost = remote.every(({ isLoopback }) => isLoopback);
+  if (!remote.some((each) => each.isOfClients && (isOneHost || !each.isLoopback)))
+    return ofStandbys ? ONLY_LOCAL_CLIENTS : { gap: 'anything' };
   return ofStandbys ? harmless('its lines admit clients and standbys') : { gap: 'lag' };
 }

@@ -162,7 +162,7 @@ test('a script that only archives leaves only restores in doubt', async () => {
 });
 
 test('a failover hook keeps a requirement from passing, but excuses no lost commit', async () => {
-  const unread = unreadOf(await valuesOf(patroni({ callbacks: { on_role_change: '/move.sh' } })));
+  const unread = unreadOf(await valuesOf(patroni({ pre_promote: '/fence.sh' })));
   const after = (objective: 'rpo' | 'rto', verdict: 'held' | 'failed') =>
     withUnread(
       { text: '', verdict, brokenBy: [], reason: null },
