@@ -112,8 +112,6 @@ export function omissions(code: OmissionCode, findings: readonly Omission[]): Wa
   return findings.map((each) => ({ ...each, code }));
 }
 
-export { declaring } from '../unmodelled/effects.ts';
-
 /** Maps a warning to its source location, and keeps its code and data. */
 export function locateWarning(
   locate: (finding: Finding) => Problem,

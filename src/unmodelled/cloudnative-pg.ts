@@ -28,7 +28,7 @@ function effectOfOwnHba(lines: unknown): Effect {
 /** A volume can fill once a run's WAL takes half of it, since it was not empty at the start. */
 function effectOfVolume(volume: unknown): Effect {
   const size = /"(?:size|storage)":"([\d.]+)([MGT])i?"/.exec(JSON.stringify(volume ?? null));
-  const bytes = size ? Number(size[1]) * 1000 ** ('MGT'.indexOf(size[2]!) + 2) : 0;
+  const bytes = size ? Number(size[1]) * [1e6, 1e9, 1e12]['MGT'.indexOf(size[2]!)]! : 0;
   return gapWhen('anything', 'wal_bytes', bytes / 2 || 0);
 }
 

@@ -24,6 +24,8 @@ export const QUANTITIES = [
   'wal_bytes',
   // The age that a snapshot can have reached.
   'snapshot_seconds',
+  // The scripts and faults that may lock a whole table.
+  'table_locks',
   // The sessions of all clients.
   'sessions',
   // The most connections that the clients can have opened in one second.

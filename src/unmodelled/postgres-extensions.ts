@@ -77,6 +77,8 @@ export const EXTENSION_SETTINGS: readonly KeyGroup[] = [
     harmless("it is a variable that only the application's SQL reads"),
     'app.* custom.* jwt.* myapp.* pgrst.* request.*',
   ],
+  [{ gap: 'waits' }, 'citus.*'],
+  [{ gap: 'management' }, 'pgautofailover.* repmgr.*'],
   [effectOfAudit, 'pgaudit.log'],
   [
     (value) =>

@@ -117,7 +117,7 @@ const WORK: readonly KeyGroup[] = [
   ],
   [below(100_000, { gap: 'work' }), 'jit_above_cost'],
   [below(500_000, { gap: 'work' }), 'jit_inline_above_cost jit_optimize_above_cost'],
-  [below(2 ** 20, gapWhen('work', 'writes')), 'transaction_buffers commit_timestamp_buffers'],
+  [below(1_048_576, gapWhen('work', 'writes')), 'transaction_buffers commit_timestamp_buffers'],
   [
     gapWhen('work', 'writes'),
     'wal_consistency_checking vacuum_defer_cleanup_age checkpoint_segments track_counts',
@@ -126,7 +126,7 @@ const WORK: readonly KeyGroup[] = [
   [{ ...gapWhen('work', 'writes'), factor: 2 }, 'summarize_wal'],
   [
     gapWhen('plan', 'writes'),
-    `backend_flush_after autovacuum* vacuum_* bgwriter_* checkpoint_* commit_delay commit_siblings
+    `backend_flush_after autovacuum* bgwriter_* checkpoint_* commit_delay commit_siblings
      gin_pending_list_limit max_wal_size min_wal_size wal_buffers wal_compression wal_init_zero
      wal_level wal_log_hints wal_recycle wal_segment_size wal_writer_* data_checksums`,
   ],
@@ -137,7 +137,7 @@ const WORK: readonly KeyGroup[] = [
      random_page_cost seq_page_cost recursive_worktable_factor plan_cache_mode work_mem
      maintenance_* default_statistics_target default_table_access_method default_tablespace
      debug_io_direct io_* shared_buffers subtransaction_buffers huge_pages
-     max_files_per_process max_worker_processes ssl`,
+     max_files_per_process max_worker_processes ssl vacuum_*`,
   ],
   [gapWhen('plan', 'temporary_bytes'), 'temp_tablespaces'],
   // The value `replica` turns off triggers and foreign key checks.
@@ -164,7 +164,7 @@ const REQUESTS: readonly KeyGroup[] = [
      max_pred_locks_* max_prepared_transactions restrict_nonsystem_relation_kind hot_standby
      authentication_timeout`,
   ],
-  [below(2 ** 20, { gap: 'errors' }), 'max_notify_queue_pages'],
+  [below(1_048_576, { gap: 'errors' }), 'max_notify_queue_pages'],
   [
     { gap: 'waits' },
     `deadlock_timeout transaction_deferrable default_transaction_deferrable pre_auth_delay

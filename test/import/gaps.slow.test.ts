@@ -57,7 +57,7 @@ test.each<[string, Files, string]>([
   ['a lock', running('LOCK TABLE t IN ACCESS EXCLUSIVE MODE'), 'waits'],
   ['TRUNCATE', running('TRUNCATE t'), 'waits'],
   ['a costly COPY', running('COPY t FROM STDIN', 20, 50), 'work'],
-  ['a costly setting', conf('log_statement = all'), 'work'],
+  ['a costly setting', conf('log_statement_stats = on'), 'work'],
   ['a slot', patroni({ slots: { cdc: { type: 'physical' } } }), 'space'],
   ['a slot under its former key', patroni({ permanent_slots: { cdc: {} } }), 'space'],
   ['an included file', { 'schema.sql': `${SCHEMA}\n\\i triggers.sql\n` }, 'plan'],
@@ -77,6 +77,10 @@ test.each<[string, Files]>([
   ['a harmless setting', conf('log_statement = ddl')],
 ])('no gap is stored for %s', async (_, files) => {
   expect(unreadOf(await valuesOf(files))).toEqual([]);
+});
+
+test('a setting whose cost has a bound is kept, so that each run applies it', async () => {
+  expect((await valuesOf(conf('log_statement = all'))).postgresql.log_statement).toBe('all');
 });
 
 test('the missing share of the load bounds the error', async () => {

@@ -92,7 +92,7 @@ describe('pasted settings', () => {
       expect(problems(wrong, { set })[0]).toMatch(/^x\.yaml:5:18: postgresql\.commit_delay/);
   });
 
-  test('a whole SHOW ALL gives its version and three warnings', () => {
+  test('a whole SHOW ALL gives its version, and a gap for each unknown setting', () => {
     const rows = settingNames(15).map((name) => {
       const special = { server_version_num: '150004', data_checksums: 'on' }[name];
       return `${name}|${special ?? defaultOf(findSetting(name, 15)!, 15)}|`;
@@ -105,8 +105,9 @@ describe('pasted settings', () => {
     expect(loaded.warnings.map(formatProblem)).toEqual([
       expect.stringMatching(/\d{3} settings are recognized but not modelled/),
       expect.stringContaining('4 settings of extensions are not modelled: rds.*'),
-      expect.stringContaining('vendor_a, vendor_b'),
+      ...['a', 'b', 'c', 'd'].map((each) => expect.stringContaining(`vendor_${each}: is ignored`)),
     ]);
+    expect(loaded.scenario.gaps).toHaveLength(4);
   });
 
   test('includes and settings of other versions are warnings, and passwords are not kept', () => {

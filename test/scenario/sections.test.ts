@@ -238,7 +238,7 @@ describe('settings of PostgreSQL', () => {
       'x.yaml:3:14: postgresql.log_lock_waits: is not modelled, and has no effect: ' +
         'it adds few lines to the log',
     ]);
-    expect(warnings(minimal('postgresql: {citus.shard_count: 32}')).join()).toContain(
+    expect(warnings(minimal('postgresql: {cron.timezone: UTC}')).join()).toContain(
       'SQL of that extension',
     );
   });

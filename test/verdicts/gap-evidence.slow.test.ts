@@ -51,6 +51,44 @@ test('logging that could fill the CPU has no bound', () => {
   expect(at(`${Math.round(capacity)}/s`).gaps[0].factor).toBeUndefined();
 });
 
+test('logging leaves errors undecided only if it could make a request time out', () => {
+  const slo = ['errors == 0', 'availability > 99%', 'throughput.tps > 10'];
+  const openWith = (client) =>
+    run({ postgresql: { log_statement: 'all' }, workload: load('select-only', client), slo }).slo;
+  const slowest = run({ workload: load('select-only') }).metrics['latency.max'];
+  const query_timeout = `${Math.ceil(1.5e6 * slowest)}us`;
+  expect(openWith({}).map(({ holds }) => holds)).toEqual([true, true, true]);
+  expect(openWith({ query_timeout }).slice(0, 2)).toMatchObject([
+    { basis: 'gap' },
+    { basis: 'gap' },
+  ]);
+});
+
+test('the costs of several kinds of logging add up', () => {
+  const factorOf = (postgresql) => run({ postgresql }).gaps[0].factor;
+  const one = { log_statement: 'all' };
+  expect(factorOf({ ...one, log_duration: true })).toBeGreaterThan(1.5 * factorOf(one));
+});
+
+test('a write that rolls back counts as a write', () => {
+  const undo = 'BEGIN; UPDATE pgbench_accounts SET abalance = 1 WHERE aid = 7; ROLLBACK;';
+  const workload = { transactions: { undo }, ...load('undo') };
+  expect(openOf(run({ postgresql: { wal_consistency_checking: 'all' }, workload }))).toEqual([
+    'postgresql.wal_consistency_checking',
+  ]);
+});
+
+test('a query that is always false is a gap only if a script may lock its table', async () => {
+  const openWith = async (more) => {
+    const transactions = { none: 'SELECT * FROM t WHERE false;', ...more };
+    const tables = { schema: 'CREATE TABLE t (id int);', statistics: { t: { rows: 10 } } };
+    const file = { ...BASE, workload: { ...tables, transactions, ...load('none') } };
+    return openOf(simulate(loadScenario(file, { plans: await plansFor(file) }).runs[0]));
+  };
+  expect(await openWith({})).toEqual([]);
+  expect(await openWith({ block: 'BEGIN; LOCK TABLE t; COMMIT;' })).toHaveLength(1);
+});
+
 test('exit_on_error matters only if a statement failed', () => {
   const postgresql = { exit_on_error: true };
   expect(openOf(run({ postgresql }))).toEqual([]);

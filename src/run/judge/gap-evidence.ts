@@ -1,4 +1,7 @@
 /** Decides a scenario's gaps from what a run did: closes them, or bounds their effect. */
+
+import { toSeconds } from '../../kernel/time.ts';
+import type { Concern } from '../../measure/meaning.ts';
 import { highestOf, type Metrics, read } from '../../measure/reading.ts';
 import type { Gap } from '../../measure/uncertainty/gaps.ts';
 import { busiestResource } from '../../measure/utilization/busiest.ts';
@@ -6,6 +9,7 @@ import type { Scenario } from '../../scenario/model.ts';
 import { inspectScripts } from '../../scenario/scripts.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import type { Quantity } from '../../unmodelled/effects.ts';
+import { BUILTIN_STATEMENTS } from '../../workload/pgbench.ts';
 
 /** A run, or a healthy run that stands for the load during a study's failures. */
 export interface Witness {
@@ -15,17 +19,23 @@ export interface Witness {
   readonly isOfFailures?: boolean;
 }
 
-const BUILT_IN_STATEMENTS = { 'tpcb-like': 7, 'simple-update': 5, 'select-only': 1 } as const;
 /** Allows for the busiest second, since only the mean rate of transactions is known. */
 const PEAK_TO_MEAN = 3;
+/** An idle server writes less WAL than this in a run. */
+const IDLE_WAL_BYTES = 8192;
+/** A request that takes less is never stalled. */
+const STALL_SECONDS = 1;
+/** A script without these words takes no lock that conflicts with reading or writing a table. */
+const MAY_LOCK = /\b(?:ALTER|CLUSTER|CREATE|DROP|FULL|LOCK|REFRESH|REINDEX|TRUNCATE)\b/i;
 
 /** Returns the gaps that the run leaves open, with the factors that hold at its load. */
 export function gapsLeftBy(gaps: readonly Gap[], witness: Witness): Gap[] {
-  return gaps
+  const open = gaps
     .filter(({ needsFault }) => !needsFault || hasFailures(witness))
     .filter(({ when }) => !when || UPPER_BOUNDS[when.quantity](witness) > when.above)
-    .filter(({ closedBy }) => !closedBy?.some((name) => read(witness.metrics).exceeds(name)))
-    .map((gap) => withQueueing(gap, witness));
+    .filter(({ closedBy }) => !closedBy?.some((name) => read(witness.metrics).exceeds(name)));
+  const perStatement = open.reduce((sum, gap) => sum + (gap.secondsPerStatement ?? 0), 0);
+  return open.flatMap((gap) => withFailures(withQueueing(gap, perStatement, witness), witness));
 }
 
 function hasFailures({ scenario, metrics, isOfFailures }: Witness): boolean {
@@ -46,7 +56,9 @@ const UPPER_BOUNDS: Readonly<Record<Quantity, (witness: Witness) => number>> = {
     isOfFailures ? Infinity : read(metrics).amount('errors') + read(metrics).amount('retries'),
   writes: ({ metrics }) => {
     const run = read(metrics);
-    return run.amount('commits.acknowledged') + run.amount('commits.unknown');
+    // A transaction that rolls back has written too.
+    const hasWal = run.total('servers.<server>.wal.bytes') > IDLE_WAL_BYTES;
+    return run.amount('commits.acknowledged') + run.amount('commits.unknown') + Number(hasWal);
   },
   temporary_bytes: ({ metrics }) => read(metrics).total('servers.<server>.temporary.bytes'),
   wal_bytes: ({ metrics }) => read(metrics).total('servers.<server>.wal.bytes'),
@@ -54,6 +66,11 @@ const UPPER_BOUNDS: Readonly<Record<Quantity, (witness: Witness) => number>> = {
     const ages = read(metrics).all('servers.<server>.xmin_horizon.age.max');
     return (isOfFailures ? null : highestOf(ages)) ?? Infinity;
   },
+  table_locks: ({ scenario: { faults, workload } }) =>
+    faults.length +
+    [...workload.transactions.values()].filter(
+      (spec) => spec.kind === 'script' && MAY_LOCK.test(spec.script),
+    ).length,
   sessions: ({ scenario }) =>
     scenario.workload.clients.values().reduce((sum, { count }) => sum + count, 0),
   connection_rate: (witness) => (hasFailures(witness) ? Infinity : connectionRateOf(witness)),
@@ -73,15 +90,48 @@ function connectionRateOf({ scenario, metrics }: Witness): number {
 
 /**
  * Raises a gap's factor by the queueing that its work would add at the busiest resource, as in an
- * M/M/1 queue. If that resource could be full, no factor bounds the error.
+ * M/M/1 queue. If that resource could be full, no factor bounds the error. `perStatement` is the
+ * sum of the seconds that all gaps add to a statement.
  */
-function withQueueing({ factor, ...gap }: Gap, witness: Witness): Gap {
+function withQueueing({ factor, ...gap }: Gap, perStatement: number, witness: Witness): Gap {
   if (factor === undefined) return gap;
   const busy = busiestResource(witness.metrics)?.utilization ?? 0;
-  const { secondsPerStatement: each } = gap;
-  const added = each === undefined ? Infinity : each * statementRateOf(witness);
-  const busier = Math.min(busy * factor, busy + added);
-  return busier < 1 ? { ...gap, factor: (factor * (1 - busy)) / (1 - busier) } : gap;
+  const { secondsPerStatement: own } = gap;
+  const total = own ? 1 + ((factor - 1) * perStatement) / own : factor;
+  const added = own ? perStatement * statementRateOf(witness) : Infinity;
+  const busier = Math.min(busy * total, busy + added);
+  return busier < 1 ? { ...gap, factor: (total * (1 - busy)) / (1 - busier) } : gap;
+}
+
+/**
+ * A factor bounds times and work, but not failed requests. Those appear, in any number, only if the
+ * slowest request could reach a timeout. Otherwise clients with a rate also keep their throughput.
+ */
+function withFailures(gap: Gap, { scenario, metrics }: Witness): Gap[] {
+  const { factor, ...unbounded } = gap;
+  const slowest = read(metrics).value('latency.max');
+  if (factor === undefined || slowest === null || !gap.concerns.includes('latency')) return [gap];
+  const timeout = shortestTimeoutOf(scenario);
+  const open: Concern[] = [];
+  if (slowest * factor >= timeout) open.push('errors');
+  if (slowest * factor >= Math.min(timeout, STALL_SECONDS)) open.push('availability');
+  const isPaced = scenario.workload.clients.values().every(({ rate }) => rate !== null);
+  const settled: Concern[] = ['availability', ...open];
+  if (isPaced && open.length === 0) settled.push('throughput');
+  const bounded = { ...gap, concerns: gap.concerns.filter((each) => !settled.includes(each)) };
+  return open.length === 0 ? [bounded] : [bounded, { ...unbounded, concerns: open }];
+}
+
+/** Returns the seconds after which a client or a server may first give up a request. */
+function shortestTimeoutOf({ workload, servers }: Scenario): number {
+  const ofClients = [...workload.clients.values()].flatMap((group) => [
+    ...[group.queryTimeout, group.socketTimeout, group.limits?.deadline, group.limits?.queueWait],
+    ...[group.settings?.statementTimeout, group.settings?.lockTimeout],
+  ]);
+  const ofServers = [...servers.values()].flatMap(({ settings }) => [
+    ...[settings.statement_timeout, settings.lock_timeout, settings.transaction_timeout],
+  ]);
+  return Math.min(...[...ofClients, ...ofServers].map((each) => toSeconds(each || Infinity)));
 }
 
 /** Returns the most statements per second that one core or one session can have run. */
@@ -89,7 +139,7 @@ function statementRateOf({ scenario, metrics }: Witness): number {
   const scripts = inspectScripts(scenario);
   const lengthOf = (transaction: string): number => {
     const spec = scenario.workload.transactions.get(transaction);
-    if (spec?.kind === 'builtin') return BUILT_IN_STATEMENTS[spec.builtin];
+    if (spec?.kind === 'builtin') return BUILTIN_STATEMENTS[spec.builtin];
     const parsed = scripts.get(transaction);
     if (!parsed?.ok) return Infinity;
     const { commands } = parsed.program;

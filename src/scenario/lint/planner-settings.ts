@@ -3,16 +3,17 @@
  * are made once, with the first primary's settings. Statements on pgbench's tables that need no
  * planner run as they do under the defaults.
  */
+
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { defaultSettings, type PostgresSettings } from '../../postgres/guc/settings.ts';
 import { nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
 import type { PlanAnswer } from '../../sql/compile/request.ts';
 import type { Parsed } from '../../sql/script/parse.ts';
 import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../sql/script/planner-settings.ts';
-import { gapWhen } from '../../unmodelled/effects.ts';
+import { declaring, gapWhen } from '../../unmodelled/effects.ts';
 import type { Catalog } from '../catalog.ts';
 import type { Scenario, Server } from '../model.ts';
-import { declaring, pathText, type WarningFinding } from '../problem.ts';
+import { pathText, type WarningFinding } from '../problem.ts';
 import { explainedStatements } from '../resolve/workload/plans.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import type { ClientGroup } from '../workload-model.ts';

@@ -1,6 +1,8 @@
 /** Warns of the settings of one section that the model does not read. */
+
 import type { Effect } from '../../unmodelled/effects.ts';
-import { declaring, type Path } from '../problem.ts';
+import { declaring } from '../../unmodelled/effects.ts';
+import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 
 /** More harmless names than this in one section share one warning. */

@@ -8,7 +8,9 @@
  * Simple-protocol clients send literal values, so they get the custom plan. Prepared statements get
  * the plan that plancache.c (choose_custom_plan) settles on after five executions.
  */
+
 import type { StatementDetails, Verb } from '../../postgres/protocol/statement.ts';
+import { gapWhen } from '../../unmodelled/effects.ts';
 import { Refusal, warningAt } from '../script/problem.ts';
 import { PLAIN, type Rows, type Template } from '../script/template.ts';
 import { seriesTimeOf, withoutSeries } from './expressions/series.ts';
@@ -61,7 +63,7 @@ export function templateOf(
   const warnings = [...ofCatalogs, ...ofKeys, ...rowLockWarnings(simulated.generic, context)];
   if (template.relation === null && simulated.generic['One-Time Filter'] === 'false') {
     const why = 'locks no table here, because its condition is always false';
-    warnings.push(warningAt(statement.tokens[0]!, why, 'waits'));
+    warnings.push(warningAt(statement.tokens[0]!, why, gapWhen('waits', 'table_locks')));
   }
   const seriesTime = settings.asTrees ? undefined : seriesTimeOf(simulated.generic, context);
   return {

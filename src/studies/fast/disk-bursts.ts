@@ -86,7 +86,8 @@ export function diskBursts(scenario: Scenario, parts: Parts, activity: DiskActiv
   const buffered = walBufferPages(settings) * PAGE_BYTES;
   const flush = drain(1, buffered, 0);
   const wait = Math.max(flush, zeroing) + TIME_SLICE_SECONDS;
-  const peakRate = twin.factor * read(small.metrics).amount(`servers.${name}.wal.rate.max`);
+  const measuredRate = read(small.metrics).value(`servers.${name}.wal.rate.max`);
+  const peakRate = twin.factor * (measuredRate ?? Infinity);
   const isThrottled = hurried === 0 && (peakRate / buffered) * flush < (1 - busy) / 2;
   const ofVacuums = vacuums.map(({ times, bytes }) => {
     // The disk keeps up with a throttled vacuum, so each flush is a burst of its own.
@@ -116,7 +117,7 @@ function vacuumsOf({ twin, small }: Parts, server: string): { times: number; byt
     const isOpen = small.requests?.[`${prefix}.vacuum_time.max`] !== undefined;
     return [
       ...(scanned > 0 ? [{ times: Math.max(1, times), bytes: scanned / Math.max(1, times) }] : []),
-      ...(isOpen ? [{ times: 1, bytes: own.amount('heap_bytes.max') }] : []),
+      ...(isOpen ? [{ times: 1, bytes: own.value('heap_bytes.max') ?? Infinity }] : []),
     ].map((each) => ({ ...each, bytes: twin.factor * each.bytes }));
   });
 }
