@@ -14,6 +14,10 @@ const MOST_DAYS = 100;
 const FILLS_DISK = gapWhen('space', 'wal_bytes', 16 * 2 ** 20);
 const DISCARDS = /^(?:(?:\/usr)?(?:\/bin\/)?true|cd \.|exit 0|:)\s*(?:[;#].*)?$/;
 const COPIES = /^(?:(?:test|\[|mkdir) [^&]*&& *)*(?:\S*\/)?(?:cp|gzip|cat) [^|&;]*$/;
+/** A destination such as `/archive/%f`, or a folder after `%p`. A path in pg_wal is the source. */
+const TO_PATH = /[\s>=]["']?(?:\.\.|~)?\/(?!\S*pg_(?:wal|xlog)\/)\S*%f|%p["']? +["']?\/\S*\/["']?$/;
+/** A URL, a `host:path` or a remote shell. */
+const TO_NETWORK = /\S:|\bssh\b/;
 /** Captures the host to which a command sends the WAL. */
 const SENDS_TO =
   /\b(?:rsync|scp) [^|&;]* (?:[\w.-]+@)?([\w.-]+):|barman-wal-archive (?:-\S+ \S+ )*([\w.-]+)/;
@@ -41,7 +45,7 @@ export function completeBackups(
   const discards = DISCARDS.test(command) && !draft.settings.get('archive_library')?.value;
   const archives = /^(?:on|always|true)$/.test(mode) && !discards;
   const receiver = SENDS_TO.exec(command)?.slice(1).find(Boolean);
-  const isLocal = receiver ? sharesMachine(hosts.containers, receiver) : COPIES.test(command);
+  const isLocal = receiver ? sharesMachine(hosts.containers, receiver) : writesLocally(command);
   if (discards && draft.get(['postgresql', 'archive_mode']) !== undefined) {
     draft.set(['postgresql', 'archive_mode'], 'off', 'archive_command discards the WAL');
     notes.warning(source, 'archive_command does nothing, so no WAL is archived', 'none');
@@ -67,6 +71,10 @@ export function completeBackups(
       fix: 'import pgbackrest.conf, or set `backup` and delete this entry in `unread`',
     });
   }
+}
+
+function writesLocally(command: string): boolean {
+  return COPIES.test(command) || (TO_PATH.test(command) && !TO_NETWORK.test(command));
 }
 
 function isInService(draft: Draft): boolean {

@@ -75,6 +75,19 @@ describe('pgbackrest.conf', () => {
     expect(await gapsOf(file)).toEqual(isOpen ? [{ affects: ['space'], when: 'wal_bytes' }] : []);
   });
 
+  test.each([
+    ['rsync -av %p /home/archive/%f', true],
+    ['rsync -a %p /home/archive/', true],
+    ['zstd -q %p -o /a/%f.zst', true],
+    ['rsync -a %p vault:/a/%f', false],
+    ['ssh vault dd of=/a/%f < %p', false],
+    ['lz4 %p /tmp/%f && aws s3 mv /tmp/%f s3://b/', false],
+    ['wal-g wal-push /data/pg_wal/%f', false],
+  ])('the destination of `%s` decides whether it fills the disk', async (command, isLocal) => {
+    const gaps = await gapsOf(`archive_mode = on\narchive_command = '${command}'`);
+    expect(gaps.some(({ affects }) => affects.includes('space'))).toBe(isLocal);
+  });
+
   const operator = (apiVersion: string, kind: string, spec: object) => ({
     ...{ apiVersion, kind, metadata: { name: 'a' } },
     spec: { instances: 2, ...spec },
@@ -95,6 +108,15 @@ describe('pgbackrest.conf', () => {
     const gap = { affects: ['work'], when: 'wal_bytes' };
     expect(await gapsOf(slow)).toContainEqual(gap);
     expect(await gapsOf(fast)).not.toContainEqual(gap);
+  });
+
+  test.each([true, false])("Crunchy's restore leaves a gap if enabled: %s", async (enabled) => {
+    const cluster = operator('postgres-operator.crunchydata.com/v1beta1', 'PostgresCluster', {
+      instances: [{ name: 'i', replicas: 2 }],
+      backups: { pgbackrest: { restore: { enabled, repoName: 'repo1' } } },
+    });
+    const { unread } = await imported(cluster);
+    expect(unread.some(({ name }) => name === 'backups.pgbackrest.restore')).toBe(enabled);
   });
 
   test('a retention in days is read, and one in backups is assumed', async () => {

@@ -37,7 +37,7 @@ export function reportKeys(
     else if (Object.hasOwn(warned, path)) {
       const [leftover, why] = warned[path]!;
       const what = `${kind}'s ${path} ${why}`;
-      if (value === false) continue;
+      if (value === false || mapAt(value)['enabled'] === false) continue;
       if (leftover === 'none') notes.warning(source, what, 'none');
       else notes.leftOver(source, { kind: leftover, name: path, what });
     } else if (!read.includes(path))
