@@ -39,5 +39,7 @@ export function effectOfHba(lines: unknown): Effect {
   const isOneHost = remote.every(({ isLoopback }) => isLoopback);
   if (!remote.some((each) => each.isOfClients && (isOneHost || !each.isLoopback)))
     return ofStandbys ? ONLY_LOCAL_CLIENTS : { gap: 'anything' };
+  const fromOtherHosts = remote.some((each) => each.isOfStandbys && !each.isLoopback);
+  if (!isOneHost && !fromOtherHosts) return { gap: 'lag' };
   return ofStandbys ? harmless('its lines admit clients and standbys') : { gap: 'lag' };
 }

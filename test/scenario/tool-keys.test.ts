@@ -203,6 +203,7 @@ test.each([
   ['errors', [STANDBYS, 'host all all 127.0.0.1/32 md5', 'host all all all reject']],
   ['errors', [STANDBYS, 'host all all 0.0.0.0/0 reject', 'host all all 0.0.0.0/0 md5']],
   ['lag', ['local replication all trust', 'host all all 0.0.0.0/0 md5']],
+  ['lag', ['host replication all 127.0.0.1/32 md5', 'host all all samenet md5']],
   ['anything', ['host all all all reject']],
 ])("a manager's pg_hba leaves the gap %s: %j", (gap, lines) => {
   expect(effectOfHba(lines).gap).toBe(gap);
