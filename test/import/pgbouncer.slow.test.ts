@@ -48,6 +48,11 @@ async function imported(files: Record<string, string>) {
 }
 
 describe('importing pgbouncer.ini', () => {
+  test('a comment after a number is a gap', async () => {
+    const { notes } = await importTexts({ 'p.ini': '[pgbouncer]\nquery_timeout = 0 ; none\n' });
+    expect(notes.flatMap(({ unread }) => unread?.name ?? [])).toEqual(['inline_comment']);
+  });
+
   test('the user overrides the database, which overrides the global settings', async () => {
     const { poolers, said } = await imported({ 'pgbouncer.ini': ini('user=app') });
     expect(poolers).toHaveLength(1);

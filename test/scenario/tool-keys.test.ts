@@ -62,6 +62,11 @@ const ini = (line: string) => `pgbouncer: {main: {server: pg1, conf: "${line}"}}
 const commitLevel = (level: string) =>
   ini(`[databases]\\nshop = connect_query='SET synchronous_commit = ${level}'`);
 
+test('a comment after a number, with which PgBouncer does not start, is a gap', () => {
+  expect(gapsOf(ini('query_timeout = 0 ; none'))).toEqual(['waits']);
+  expect(gapsOf(ini('; none\\nquery_timeout = 0'))).toEqual([]);
+});
+
 test('no warning repeats the arguments of a line of global', () => {
   const { warnings } = load('haproxy: {global: {setenv PGPASSWORD hunter2: null}}');
   const texts = warnings.map(({ what, why }) => `${what} ${why}`).join();

@@ -72,8 +72,8 @@ function expandPooler(expansion: Expansion, path: Path, isModelled: IsModelled):
   const remark = ({ source, offset }: IniPosition<Source>, why: string) =>
     source.locate({ path, what: path.join('.'), offset, why });
   for (const each of ini.errors) expansion.problems.push(remark(each, each.why));
-  // Each is about an included file that is missing, and that could hold any setting.
-  for (const { why, ...at } of ini.warnings) {
+  // A missing included file could hold any setting, and a refused line stops the pooler.
+  for (const { why, ...at } of [...ini.warnings, ...ini.refused]) {
     const { gap } = PGBOUNCER_KEYS.unknown;
     expansion.warnAt(() => remark(at, why), { code: 'ignored-key', gap, path, why });
   }

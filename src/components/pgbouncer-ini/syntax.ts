@@ -42,6 +42,8 @@ export class PgbouncerIni<Source extends IniText> {
   readonly users = new Map<string, IniSettings<Source>>();
   readonly errors: IniRemark<Source>[] = [];
   readonly warnings: IniRemark<Source>[] = [];
+  /** The lines that can be read here, but with which the real PgBouncer does not start. */
+  readonly refused: IniRemark<Source>[] = [];
   private readonly include: Include<Source>;
   private includes = 0;
   /** A section continues into an included file and out of it. */
@@ -94,6 +96,11 @@ export class PgbouncerIni<Source extends IniText> {
     else if (this.section === 'pgbouncer') {
       const name = line.name.toLowerCase();
       this.settings.set(name, { ...line, name });
+      if (!/^\d[\d.]*\s+[#;]/.test(line.value)) return;
+      const why =
+        `PgBouncer does not start with a comment after the value of ${name}; ` +
+        'move the comment to a line of its own';
+      this.refused.push({ source: line.source, offset: line.offset, why });
     }
   }
 

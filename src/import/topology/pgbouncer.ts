@@ -47,6 +47,13 @@ const ABSENT_INCLUDE: DeclaredGap = {
   fix: 'put it beside that file',
 };
 
+const REFUSED_LINE: DeclaredGap = {
+  kind: 'stopped',
+  name: 'inline_comment',
+  what: 'PgBouncer does not start with a comment after a number in pgbouncer.ini',
+  fix: 'move the comment to a line of its own',
+};
+
 export const pgbouncerReader: FactReader<PgbouncerFile> = {
   kind: 'pgbouncer.ini',
   recognizes({ text }) {
@@ -78,6 +85,7 @@ export function mergePgbouncer(
     for (const [name, entry] of ini.databases) merged.databases.set(name, entry);
     for (const [name, entry] of ini.users) merged.users.set(name, entry);
     for (const each of ini.warnings) warn(draft, each, each.why, ABSENT_INCLUDE);
+    for (const each of ini.refused) warn(draft, each, each.why, REFUSED_LINE);
   }
   for (const entry of merged.databases.values()) {
     const query = entry.get('connect_query');
