@@ -4,6 +4,9 @@ import { type Effect, harmless } from './effects.ts';
 /** The effect of lines that admit clients only from the server's own host, such as a pooler. */
 export const ONLY_LOCAL_CLIENTS: Effect = { gap: 'errors' };
 
+/** The effect of lines that admit clients from other hosts, but no standby. */
+export const NO_REMOTE_STANDBYS: Effect = { gap: 'lag' };
+
 const LOOPBACK = /^(?:127\.[\d./]+|::1(?:\/128)?|localhost|samehost)$/;
 
 /**
@@ -40,6 +43,6 @@ export function effectOfHba(lines: unknown): Effect {
   if (!remote.some((each) => each.isOfClients && (isOneHost || !each.isLoopback)))
     return ofStandbys ? ONLY_LOCAL_CLIENTS : { gap: 'anything' };
   const fromOtherHosts = remote.some((each) => each.isOfStandbys && !each.isLoopback);
-  if (!isOneHost && !fromOtherHosts) return { gap: 'lag' };
-  return ofStandbys ? harmless('its lines admit clients and standbys') : { gap: 'lag' };
+  if (!isOneHost && !fromOtherHosts) return NO_REMOTE_STANDBYS;
+  return ofStandbys ? harmless('its lines admit clients and standbys') : NO_REMOTE_STANDBYS;
 }

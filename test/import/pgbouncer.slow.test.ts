@@ -47,6 +47,16 @@ async function imported(files: Record<string, string>) {
   return { poolers: [...scenario.pgbouncer.values()], text, said };
 }
 
+test.each([
+  ['0.0.0.0:5432', ['downtime', 'lag', 'loss']],
+  ['127.0.0.1:5432', ['lag']],
+])('a member on %s that admits only local standbys leaves %j open', async (listen, open) => {
+  const pg_hba = ['host replication all 127.0.0.1/32 md5', 'host all all samenet md5'];
+  const text = `${PATRONI}postgresql: ${JSON.stringify({ listen, pg_hba })}\n`;
+  const { notes } = await importTexts({ 'patroni.yml': text });
+  expect(notes.flatMap(({ unread }) => unread?.affects ?? []).sort()).toEqual(open);
+});
+
 describe('importing pgbouncer.ini', () => {
   test('a comment after a number is a gap', async () => {
     const { notes } = await importTexts({ 'p.ini': '[pgbouncer]\nquery_timeout = 0 ; none\n' });

@@ -7,6 +7,7 @@ import {
 } from '../../../ha/patroni-settings.ts';
 import { DCS_CLIENT_KEYS } from '../../../unmodelled/dcs.ts';
 import { type Effect, harmless } from '../../../unmodelled/effects.ts';
+import { NO_REMOTE_STANDBYS } from '../../../unmodelled/hba.ts';
 import type { KeyTable } from '../../../unmodelled/key-table.ts';
 import {
   PATRONI_BOOTSTRAP_KEYS,
@@ -163,6 +164,11 @@ export class KeyAudit {
       } else if (Object.hasOwn(HOMES, key) && !Object.hasOwn(explained, key))
         this.stray(prefix, key);
       else this.keys.push([name, effect]);
+      if (effect === NO_REMOTE_STANDBYS && listensToOtherHosts(given)) {
+        const what = `${name} admits no standby from another host`;
+        const fix = 'add the lines that admit the standbys, and import the file again';
+        this.notes.leftOver(this.source, { kind: 'replica', name: key, what, fix });
+      }
     }
   }
 
@@ -175,6 +181,10 @@ export class KeyAudit {
   report(): void {
     reportUnread(this.notes, this.source, this.keys);
   }
+}
+
+function listensToOtherHosts({ listen }: DraftMap): boolean {
+  return typeof listen === 'string' && !/^(?:127\.[\d.]+|localhost)(?::\d+)?$/.test(listen);
 }
 
 /** Returns the effect of a key that no table can list; else undefined. */
