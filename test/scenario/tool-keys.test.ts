@@ -162,6 +162,7 @@ test.each([
   ['patroni: {consul: {host: a}}', 'management'],
   ['patroni: {postgresql: {parameters: {synchronous_commit: invented}}}', 'durability'],
   ['haproxy: {option: invented}', 'waits'],
+  ['haproxy: {server: ["a pg1:5432 tcp-ut 5s", "b pg2:5432 maxconn 1"]}', 'anything'],
   [ini('invented = 1'), 'waits'],
 ])('%s reaches as far as its section', (sections, kind) => {
   expect(gapsOf(sections)).toEqual([kind]);

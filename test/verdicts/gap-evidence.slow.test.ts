@@ -57,6 +57,7 @@ test('logging leaves errors undecided only if it could make a request time out',
     run({ postgresql: { log_statement: 'all' }, workload: load('select-only', client), slo }).slo;
   const slowest = run({ workload: load('select-only') }).metrics['latency.max'];
   const query_timeout = `${Math.ceil(1.5e6 * slowest)}us`;
+  expect(openWith({ shed: { in_flight: 100 } })[0]).toMatchObject({ basis: 'gap' });
   expect(openWith({}).map(({ holds }) => holds)).toEqual([true, true, true]);
   expect(openWith({ query_timeout }).slice(0, 2)).toMatchObject([
     { basis: 'gap' },

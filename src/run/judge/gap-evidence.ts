@@ -25,6 +25,7 @@ const PEAK_TO_MEAN = 3;
 const IDLE_WAL_BYTES = 8192;
 /** A request that takes less is never stalled. */
 const STALL_SECONDS = 1;
+const SETS_TIMEOUT = /\b(?:statement|lock|transaction)_timeout\b/i;
 /** A script without these words takes no lock that conflicts with reading or writing a table. */
 const MAY_LOCK = /\b(?:ALTER|CLUSTER|CREATE|DROP|FULL|LOCK|REFRESH|REINDEX|TRUNCATE)\b/i;
 
@@ -123,15 +124,30 @@ function withFailures(gap: Gap, { scenario, metrics }: Witness): Gap[] {
 }
 
 /** Returns the seconds after which a client or a server may first give up a request. */
-function shortestTimeoutOf({ workload, servers }: Scenario): number {
-  const ofClients = [...workload.clients.values()].flatMap((group) => [
-    ...[group.queryTimeout, group.socketTimeout, group.limits?.deadline, group.limits?.queueWait],
-    ...[group.settings?.statementTimeout, group.settings?.lockTimeout],
-  ]);
-  const ofServers = [...servers.values()].flatMap(({ settings }) => [
-    ...[settings.statement_timeout, settings.lock_timeout, settings.transaction_timeout],
-  ]);
-  return Math.min(...[...ofClients, ...ofServers].map((each) => toSeconds(each || Infinity)));
+function shortestTimeoutOf({ workload, servers, pgbouncer }: Scenario): number {
+  const groups = [...workload.clients.values()];
+  // A script's own timeout is not known here, and any delay can exceed a limit on open requests.
+  const setsOwn = workload.transactions
+    .values()
+    .some((spec) => spec.kind === 'script' && SETS_TIMEOUT.test(spec.script));
+  if (setsOwn || groups.some(({ limits }) => Number.isFinite(limits?.inFlight))) return 0;
+  const timeouts = [
+    ...groups.flatMap(({ queryTimeout, socketTimeout, limits, settings, pool }) => [
+      ...[queryTimeout, socketTimeout, limits?.deadline, limits?.queueWait],
+      ...[settings?.statementTimeout, settings?.lockTimeout, pool?.connectionTimeout],
+    ]),
+    ...servers
+      .values()
+      .flatMap(({ settings }) => [
+        settings.statement_timeout,
+        settings.lock_timeout,
+        settings.transaction_timeout,
+      ]),
+    ...pgbouncer
+      .values()
+      .flatMap(({ model }) => [model.waitTimeout, model.queryTimeout, model.transactionTimeout]),
+  ];
+  return Math.min(...timeouts.map((each) => toSeconds(each || Infinity)));
 }
 
 /** Returns the most statements per second that one core or one session can have run. */

@@ -3,6 +3,7 @@
 import { parseSetting, type SettingFact, type SettingValue } from '../../postgres/guc/settings.ts';
 import { declaring, type Effect } from '../../unmodelled/effects.ts';
 import type { KeyTable } from '../../unmodelled/key-table.ts';
+import { combined } from '../../unmodelled/tool-rules.ts';
 import { newerVersion } from '../../unmodelled/versions.ts';
 import type { Expansion, Locate } from '../expand/expansion.ts';
 import { Findings, listed, type Path } from '../problem.ts';
@@ -73,10 +74,12 @@ export function warnDropped(
   dropped: readonly Dropped[],
   more: { readonly isUnsimulated?: boolean } = {},
 ): void {
-  // Of several lines with one keyword, one with a gap speaks for all.
+  // Several lines with one keyword share a warning, at the first of them that leaves a gap.
   const byName = new Map<string, Dropped>();
-  for (const each of dropped)
-    if ((byName.get(each.name)?.effect.gap ?? 'none') === 'none') byName.set(each.name, each);
+  for (const [name, lines] of Map.groupBy(dropped, (each) => each.name)) {
+    const first = lines.find(({ effect }) => effect.gap !== 'none') ?? lines.at(-1)!;
+    byName.set(name, { ...first, effect: combined(lines.map(({ effect }) => effect)) });
+  }
   const findings = new Findings();
   const effectOf = (name: string): Effect => byName.get(name)!.effect;
   warnOfEach({ findings }, path, [...byName.keys()], { many, effectOf });

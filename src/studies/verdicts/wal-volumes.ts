@@ -24,7 +24,9 @@ export function walVolumeGaps({ run: { scenario }, result: { metrics } }: Sample
     const text =
       `the WAL volume of ${server.name} has ${formatBytes(walVolumeBytes)}, but at this load ` +
       `pg_wal grows to about ${formatBytes(needed)}; enlarge it, or lower max_wal_size`;
-    return gapOf('work', `hardware.${name}.disk.wal_size`, text);
+    const gap = gapOf('work', `hardware.${name}.disk.wal_size`, text);
+    // The server panics when the volume is full.
+    return { ...gap, concerns: [...gap.concerns, 'downtime'] };
   });
   return unaccepted(gaps, scenario.acceptedGaps);
 }
