@@ -2,7 +2,7 @@
 import { type Effect, harmless } from './effects.ts';
 
 /** The effect of lines that admit clients only from the server's own host, such as a pooler. */
-export const ONLY_LOCAL_CLIENTS: Effect = { gap: 'errors' };
+const ONLY_LOCAL_CLIENTS: Effect = { gap: 'errors' };
 
 /** The effect of lines that admit clients from other hosts, but no standby. */
 export const NO_REMOTE_STANDBYS: Effect = { gap: 'lag' };

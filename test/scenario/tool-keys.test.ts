@@ -174,8 +174,6 @@ test.each([
   'patroni: {consul: {host: a}}\nconsul: {}',
   'patroni: {bootstrap: {method: restore, restore: {command: a}}}',
   ini('cancel_wait_timeout = 10'),
-  `patroni: {postgresql: {pg_hba: [local all all peer, host replication all all md5]}}
-pgbouncer: {main: {server: pg1}}`,
   ini('max_packet_size = 1073741824'),
   'haproxy: {bind: "*:5000 ssl crt a.pem", server: pg1 a:5432 check port 8008}',
   'cloudnative_pg: {postgresql: {shared_preload_libraries: [pg_cron, timescaledb]}}',

@@ -15,8 +15,7 @@ import { SECOND } from '../../../kernel/time.ts';
 import type { Path } from '../../../scenario/problem.ts';
 import type { Context } from '../../../scenario/resolve/context.ts';
 import { versionText, warnUnused, withDefaults } from '../../../scenario/resolve/tool-settings.ts';
-import { type Effect, harmless } from '../../../unmodelled/effects.ts';
-import { ONLY_LOCAL_CLIENTS } from '../../../unmodelled/hba.ts';
+import type { Effect } from '../../../unmodelled/effects.ts';
 import {
   PATRONI_KEYS,
   PATRONI_POSTGRESQL_KEYS,
@@ -90,21 +89,12 @@ function warnUnusedPatroni(context: Context, file: Given<typeof sections>): void
   // Without a section of its own, another DCS is simulated as the default one.
   const hasStore = STORE_NAMES.some((each) => context.file[each] !== undefined);
   const replaced: readonly string[] = hasStore ? [] : STORE_NAMES.slice(1);
-  const withPooler = (effect: Effect): Effect =>
-    effect === ONLY_LOCAL_CLIENTS && context.file['pgbouncer'] !== undefined
-      ? harmless("its lines admit a pooler on the server's host")
-      : effect;
   const effectOf = (name: string, value: unknown): Effect =>
-    replaced.includes(name) ? PATRONI_KEYS.unknown : withPooler(PATRONI_KEYS.effectOf(name, value));
+    replaced.includes(name) ? PATRONI_KEYS.unknown : PATRONI_KEYS.effectOf(name, value);
   const { names } = PATRONI_KEYS;
   warnUnused(context, ['patroni'], file, { names, effectOf }, PATRONI_ELSEWHERE);
   const path = ['patroni', 'postgresql'];
-  const ofPostgresql = {
-    names: PATRONI_POSTGRESQL_KEYS.names,
-    effectOf: (name: string, value: unknown): Effect =>
-      withPooler(PATRONI_POSTGRESQL_KEYS.effectOf(name, value)),
-  };
-  warnUnused(context, path, postgresql, ofPostgresql, SERVERS_ELSEWHERE);
+  warnUnused(context, path, postgresql, PATRONI_POSTGRESQL_KEYS, SERVERS_ELSEWHERE);
   warnUnused(context, ['patroni', 'watchdog'], watchdog, PATRONI_WATCHDOG_KEYS);
 }
 
