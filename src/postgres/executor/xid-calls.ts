@@ -13,7 +13,7 @@ export interface XidCall {
   readonly does: 'pg_current_xact_id' | 'nextval' | 'setval';
   /** Tells sequences apart; empty if the name is not known. */
   readonly sequence: string;
-  /** The call stands for so many calls of nextval that one of them writes a record. */
+  /** The call stands for over `LOGGED_SEQUENCE_VALUES` calls of nextval, so it writes a record. */
   readonly isRepeated?: boolean;
 }
 
