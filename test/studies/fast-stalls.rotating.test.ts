@@ -124,3 +124,23 @@ test.each([
   expect(estimate.slo.map(({ holds }) => holds)).toEqual([!hasStalls, true, true]);
   expect(estimate.slo[0].undecided ?? false).toBe(hasStalls);
 });
+
+test('a limit within the error of an estimated latency is undecided', () => {
+  const runWith = (slo) =>
+    loadScenario({
+      duration: '60s',
+      hardware: { db: { cores: 2, memory: '4GB', disk: 'hdd' } },
+      servers: { db: { hardware: 'db' } },
+      workload: {
+        pgbench: { scale: 10 },
+        clients: { app: { count: 4, rate: '30/s', run: 'simple-update' } },
+      },
+      accept_gaps: ['partial-cycle', 'before-checkpoint'],
+      slo,
+    }).runs[0];
+  const estimate = (slo) => simulateFast(runWith(slo), { factor: 4, windowTransactions: 300 });
+  const { 'latency.p90': p90 } = estimate([]).metrics;
+  const limits = [0.5, 0.9, 1.12, 10].map((times) => `latency.p90 < ${1e3 * times * p90}ms`);
+  const verdicts = estimate(limits).slo.map(({ holds, undecided }) => (undecided ? null : holds));
+  expect(verdicts).toEqual([false, null, null, true]);
+});

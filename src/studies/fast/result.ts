@@ -33,6 +33,7 @@ import { requestFigures, restsOnServed, UNSERVED_UNKNOWN } from './requests.ts';
 import { isWithinSamplingError, TOO_FEW_STALLED } from './sampling-error.ts';
 import { stallsOf } from './stalls.ts';
 import { whyBurstsMayBreak } from './tail-latency.ts';
+import { whyTooClose } from './window-error.ts';
 import type { Window } from './windows.ts';
 
 export function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunResult {
@@ -76,14 +77,16 @@ export function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[])
     const missing = metricsOf(check).find(({ name }) => !isAvailable(name));
     if (missing) return `${missing.name} cannot be estimated; run without --fast`;
     const section = scenario.slo.includes(check) ? 'slo' : 'plain';
-    if (judgeCheck(check, section, { run: estimated, slo: scenario.slo }).holds) {
+    const judged = judgeCheck(check, section, { run: estimated, slo: scenario.slo });
+    if (judged.holds) {
       if (mayHideFailure(scenario, parts, check, metrics)) return TOO_FEW_STALLED;
       if (section === 'slo' && restsOnServed(parts, check)) return UNSERVED_UNKNOWN;
       const ofBursts = whyBurstsMayBreak(scenario, parts, check, metrics);
       if (ofBursts !== null) return ofBursts;
     }
     const restsOnTwin = stalls.seconds > 0 && judgeFigures(check, withoutStalls).holds;
-    return restsOnTwin && isWithinSamplingError(parts, check) ? TOO_FEW_STALLED : null;
+    if (restsOnTwin && isWithinSamplingError(parts, check)) return TOO_FEW_STALLED;
+    return whyTooClose(check, judged);
   };
   return {
     variant: run.variant,
