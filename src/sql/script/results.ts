@@ -59,6 +59,34 @@ const ONE: Expression = { isConstant: false, value: () => 1n };
 const isWord = (token: Token | undefined, ...words: string[]) =>
   token?.kind === 'name' && words.includes(token.value) && !token.text.startsWith('"');
 
+/** Returns the gap that the use of a guessed result of these functions leaves. */
+function gapOfResult(called: readonly Token[]): SqlGap {
+  return called.every((each) => isWord(each, ...GIVES_NO_KEY)) ? 'none' : 'plan';
+}
+
+function callsIn(tokens: readonly Token[]): Token[] {
+  return tokens.filter(({ kind }, at) => kind === 'name' && tokens[at + 1]?.text === '(');
+}
+
+/** Returns the functions in a statement's FROM clauses, or the procedure that it calls. */
+function rowSources(tokens: readonly Token[]): Token[] {
+  const found: Token[] = [];
+  // Whether the current clause is FROM, for each open bracket.
+  const inFrom = [isWord(tokens[0], 'call')];
+  tokens.forEach((token, at) => {
+    if (token.text === '(') inFrom.push(false);
+    else if (token.text === ')') inFrom.pop();
+    else if (isWord(token, 'select', 'returning', ...LIST_ENDS))
+      inFrom[inFrom.length - 1] = isWord(token, 'from');
+    else if (inFrom.at(-1) && tokens[at + 1]?.text === '(' && !isWord(token, 'lateral')) {
+      const before = tokens[at - (tokens[at - 1]?.text === '.' ? 3 : 1)];
+      if (before?.text === ',' || isWord(before, 'from', 'join', 'lateral', 'call'))
+        found.push(token);
+    }
+  });
+  return found;
+}
+
 export class ResultReader {
   /** The columns of the SELECT or RETURNING list; null if the statement returns no rows. */
   private readonly items: readonly Token[][] | null;
@@ -89,14 +117,18 @@ export class ResultReader {
 
   /** `unset`: variables that the script uses and does not set, which may be columns of `*`. */
   stored(unset: readonly string[]): Stored[] {
-    const guessed = { at: this.tokens[0]!, gap: 'none' } as const;
-    const unknown = (name: string): Stored => ({ name, value: ONE, guessed });
-    if (this.items === null) return unset.map(unknown);
+    const unknown = (name: string, called: readonly Token[]): Stored => ({
+      name,
+      value: ONE,
+      guessed: { at: this.tokens[0]!, gap: gapOfResult(called) },
+    });
+    if (this.items === null) return unset.map((name) => unknown(name, rowSources(this.tokens)));
     return this.items.flatMap((item) => {
       if (item.at(-1)?.text !== '*') return this.named(item);
       return unset.map((name) => {
         const value = this.column(name, null);
-        return value === undefined ? unknown(name) : { name, value, guessed: null };
+        if (value !== undefined) return { name, value, guessed: null };
+        return unknown(name, [...callsIn(item), ...rowSources(this.tokens)]);
       });
     });
   }
@@ -114,8 +146,8 @@ export class ResultReader {
       throw new Refusal(item[0]!, 'needs a name to be stored: add AS name');
     const value = this.valueOf(body);
     if (value !== null) return [{ name: name.value, value, guessed: null }];
-    const called = body.filter(({ kind }, at) => kind === 'name' && body[at + 1]?.text === '(');
-    const gap = called.every((each) => isWord(each, ...GIVES_NO_KEY)) ? 'none' : 'plan';
+    const called = callsIn(body);
+    const gap = gapOfResult(called.length > 0 ? called : rowSources(this.tokens));
     return [{ name: name.value, value: ONE, guessed: { at: item[0]!, gap } }];
   }
 

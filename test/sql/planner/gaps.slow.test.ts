@@ -76,3 +76,16 @@ test('a routine is read beyond an expression whose value is unknown, and dynamic
   const gaps = await gapsOf('CALL p()', procedure(body));
   expect(gaps).toEqual(expect.arrayContaining(['work', 'waits']));
 });
+
+test.each([
+  ['SELECT * FROM f()', true],
+  ['SELECT x FROM public.f()', true],
+  ['SELECT r.* FROM t, LATERAL f() r WHERE id = 1', true],
+  ['SELECT (f()).*', true],
+  ['SELECT sum(x) AS x FROM f()', false],
+  ['SELECT * FROM (SELECT id AS x FROM t ORDER BY id, abs(id) LIMIT 1) s', false],
+])('a key that \\gset takes from %s leaves a gap: %s', async (query, isGap) => {
+  const schema = "CREATE FUNCTION f(OUT x int, OUT y int) LANGUAGE sql AS 'SELECT 1, 2'";
+  const gaps = await gapsOf(`${query} \\gset\nSELECT body FROM t WHERE id = :x;`, schema);
+  expect(gaps.includes('plan')).toBe(isGap);
+});
