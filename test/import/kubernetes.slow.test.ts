@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { KEY_TABLES } from '../../src/import/topology/kubernetes/key-tables.ts';
 import { longestGap } from '../../src/import/topology/kubernetes/schedules.ts';
-import { loadScenario } from '../../src/index.ts';
+import { loadScenario, simulate } from '../../src/index.ts';
 import { importTexts } from './harness.ts';
 
 const APIS = {
@@ -275,3 +275,15 @@ describe.each(Object.keys(THREE))('the keys of %s', (kind) => {
     for (const path of [...Object.keys(warned), 'futureKey']) expect(warnings).toContain(path);
   });
 });
+
+test.each(['longhorn', 'local-nvme', undefined])(
+  'a volume of the class %s is as slow as a network disk',
+  async (storageClass) => {
+    const { text } = await imported(of('Cluster', { storage: { size: '100Gi', storageClass } }));
+    const slo = ['latency.write.p50 < 2ms', 'latency.p99 < 1s', 'errors == 0'];
+    const workload = { clients: { app: { count: 2, rate: '50/s', run: 'simple-update' } } };
+    const file = { ...parse(text), duration: '2s', warmup: '0s', workload, slo };
+    const result = simulate(loadScenario({ ...file, assumptions: [] }).runs[0]);
+    expect(result.slo.map(({ holds }) => holds)).toEqual([false, true, true]);
+  },
+);

@@ -24,6 +24,7 @@ export function versionOfImage(image: string): number | null {
 export interface Resources {
   readonly cpus: number | null;
   readonly memory: number | null;
+  /** The size of a Kubernetes volume. */
   readonly disk?: number | null;
   /** What the scheduler reserves. Without a limit, a container may use all that its host has. */
   readonly requested?: { readonly cpus: number | null; readonly memory: number | null };
@@ -53,6 +54,18 @@ export function positive(value: number): number | null {
   return value > 0 && Number.isFinite(value) ? value : null;
 }
 
+/**
+ * A volume's class may be local or on the network, and its name does not tell which. The volume
+ * therefore gets the median latencies and the limits of gp3, but is still lost with its host.
+ */
+const NETWORK_SPEED = {
+  read: '700us',
+  write: '700us',
+  fsync: '1ms',
+  iops: 3000,
+  throughput: '125MB/s',
+};
+
 /** Adds a machine with these resources under `hardware`. Returns false if none are given. */
 export function addHardware(draft: Draft, source: string, name: string, given: Resources): boolean {
   const { cpus, memory, disk = null, requested } = given;
@@ -66,13 +79,13 @@ export function addHardware(draft: Draft, source: string, name: string, given: R
     disk:
       disk === null
         ? 'nvme'
-        : { kind: 'nvme', size: writeSize(Math.max(MIB, disk + MIB / 2), MIB) },
+        : { kind: 'nvme', size: writeSize(Math.max(MIB, disk + MIB / 2), MIB), ...NETWORK_SPEED },
   };
   const guessed = [
     ...(cpus === null ? [`${cores} cores${unlimited(requested?.cpus)}`] : []),
     ...(cpus !== null && !Number.isInteger(cpus) ? [`${cpus} CPUs rounded up`] : []),
     ...(memory === null ? [`${size} of memory${unlimited(requested?.memory)}`] : []),
-    'a local NVMe disk',
+    disk === null ? 'a local NVMe disk' : 'a disk as slow as a network volume',
   ].join(', ');
   draft.set(['hardware', name], machine, `guessed: ${guessed}`);
   draft.notes.mapped(source, `resources as the hardware ${name}`);

@@ -22,6 +22,8 @@ function hardwarePart({ key, value }: Keyed): string {
   if (part === 'hardware') return 'the default hardware';
   const disk = typeof value === 'object' ? (value as { kind?: unknown } | null)?.kind : value;
   if (disk === undefined) return 'the default disk of their instance type';
+  if (disk === 'nvme' && typeof value === 'object' && value !== null && 'fsync' in value)
+    return `a disk with an fsync of ${value.fsync}`;
   return disk === 'nvme' ? 'a local NVMe disk' : `a disk of type ${disk}`;
 }
 
