@@ -12,8 +12,11 @@ export const OUTCOMES = ['loss', 'downtime', 'restore'] as const;
  * These can only be worse than a run shows, with or without a failure. `work`: the load on the
  * servers. `plan`: the work of the scenario's own statements, which a fit corrects. `waits`: for
  * locks or connections. `errors`: failed requests. `lag`: of replicas. `space`: on the disks.
+ * `rebuild`: the time of a base backup.
  */
-export const LOAD_OUTCOMES = ['work', 'plan', 'waits', 'errors', 'lag', 'space'] as const;
+export const LOAD_OUTCOMES = [
+  ...(['work', 'plan', 'waits', 'errors', 'lag', 'space', 'rebuild'] as const),
+] as const;
 export type Outcome = (typeof OUTCOMES)[number] | (typeof LOAD_OUTCOMES)[number];
 
 /** Its texts are printed and stored, so they never quote a value. */
@@ -52,10 +55,17 @@ export const UNREAD_PROXIES = {
   pgdog: 'PgDog',
 } as const;
 
-/** Returns the entries of a valid scenario's `unread` section, with their keys as their names. */
+/**
+ * Returns the entries of a valid scenario's `unread` section, with their keys as their names.
+ * Those about the clients' `options` are left out if no client has any.
+ */
 export function unreadOf(values: Readonly<Record<string, unknown>>): Unread[] {
   const entries = (values['unread'] ?? {}) as Record<string, Omit<Unread, 'name'>>;
-  return Object.entries(entries).map(([name, entry]) => ({ ...entry, name }));
+  const workload = values['workload'] as { clients?: Record<string, { options?: string } | null> };
+  const hasOptions = Object.values(workload?.clients ?? {}).some((group) => group?.options);
+  return Object.entries(entries)
+    .filter(([, { when }]) => when !== 'client_options' || hasOptions)
+    .map(([name, entry]) => ({ ...entry, name }));
 }
 
 /** The path of the other warnings of an import, which leave no gap. */

@@ -5,6 +5,7 @@ export const GAP_KINDS = [
   ...(['work', 'write-back', 'plan', 'overstated', 'waits', 'errors', 'conflicts'] as const),
   ...(['staleness', 'lag', 'space', 'cost', 'delay', 'failover', 'durability'] as const),
   ...(['management', 'corruption', 'restore', 'wiring', 'anything'] as const),
+  ...(['rebuild', 'replication'] as const),
 ] as const;
 
 export type GapKind = (typeof GAP_KINDS)[number];
@@ -14,6 +15,8 @@ export const QUANTITIES = [
   // The faults that were injected, and the failures that arose without one.
   'faults',
   'promotions',
+  // The base backups that rebuilt a server.
+  'base_backups',
   // The attempts at a transaction that failed.
   'errors',
   // The transactions that wrote.
@@ -28,6 +31,8 @@ export const QUANTITIES = [
   'table_locks',
   // The sessions of all clients.
   'sessions',
+  // The client groups that have `options`, and do not connect straight to a server.
+  'client_options',
   // The most connections that the clients can have opened in one second.
   'connection_rate',
 ] as const;
@@ -36,7 +41,7 @@ export type Quantity = (typeof QUANTITIES)[number];
 
 /** Whether a quantity counts what happens when a part fails, and not what the load does. */
 export function followsFault(quantity: Quantity): boolean {
-  return quantity === 'faults' || quantity === 'promotions';
+  return quantity === 'faults' || quantity === 'promotions' || quantity === 'base_backups';
 }
 
 /** A gap with a condition matters only to a run in which the quantity is above the limit. */

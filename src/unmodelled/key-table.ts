@@ -1,8 +1,14 @@
 /** Classifies the keys of one section that the model does not read. */
 import { type Effect, type GapEffect, harmless } from './effects.ts';
 
+/** Where the connections to a server come from. Without it, they come from other hosts. */
+export interface Layout {
+  readonly areStandbysLocal: boolean;
+  readonly areClientsLocal: boolean;
+}
+
 /** The effect of a key, or a function that gives it for the key's value. */
-export type Rule = Effect | ((value: unknown) => Effect);
+export type Rule = Effect | ((value: unknown, layout?: Layout) => Effect);
 
 /**
  * A rule with the names of its keys, separated by white space. A name that ends in `*` stands for
@@ -33,9 +39,9 @@ export class KeyTable {
   }
 
   /** Returns the effect of ignoring a key. `value` is undefined if it is not known. */
-  effectOf(name: string, value?: unknown): Effect {
+  effectOf(name: string, value?: unknown, layout?: Layout): Effect {
     const rule = this.ruleOf(name) ?? this.unknown;
-    return typeof rule === 'function' ? rule(value) : rule;
+    return typeof rule === 'function' ? rule(value, layout) : rule;
   }
 
   private ruleOf(name: string): Rule | undefined {

@@ -6,10 +6,11 @@
 import { DCS_CLIENT_KEYS } from './dcs.ts';
 import { type Effect, gapWhen, harmless } from './effects.ts';
 import { effectOfHba } from './hba.ts';
-import { KeyTable, whenOn } from './key-table.ts';
+import { KeyTable, type Layout, whenOn } from './key-table.ts';
 import {
   ACCESS,
   ADDRESS,
+  BASE_BACKUP_OPTIONS,
   CREATION,
   combined,
   FAILOVER,
@@ -20,6 +21,7 @@ import {
   ofParts,
   PROMOTION_HOOK,
   REBUILD,
+  REPLICA_METHODS,
   unlessDefault,
   whenMatching,
 } from './tool-rules.ts';
@@ -40,12 +42,12 @@ export const PATRONI_BOOTSTRAP_KEYS = new KeyTable(OF_MANAGER, [
 ]);
 
 /** The block that `method` names only describes that method. */
-function effectOfBootstrap(value: unknown): Effect {
+function effectOfBootstrap(value: unknown, layout?: Layout): Effect {
   if (typeof value !== 'object' || value === null) return value === null ? CREATION : OF_MANAGER;
   const method = 'method' in value ? value.method : undefined;
   return combined(
     Object.entries(value).map(([key, each]) =>
-      key === method ? CREATION : PATRONI_BOOTSTRAP_KEYS.effectOf(key, each),
+      key === method ? CREATION : PATRONI_BOOTSTRAP_KEYS.effectOf(key, each, layout),
     ),
   );
 }
@@ -105,10 +107,9 @@ export const PATRONI_POSTGRESQL_KEYS = new KeyTable(OF_MANAGER, [
     harmless('it applies only to the leader of a standby cluster'),
     'parameters_standby_leader pg_hba_standby_leader',
   ],
-  [
-    REBUILD,
-    'create_replica_methods create_replica_method replica_method basebackup rewind pg_rewind',
-  ],
+  [REPLICA_METHODS, 'create_replica_methods create_replica_method replica_method'],
+  [BASE_BACKUP_OPTIONS, 'basebackup'],
+  [REBUILD, 'rewind pg_rewind'],
   [ofParts(PATRONI_RECOVERY_KEYS), 'recovery_conf'],
   [ofParts(CALLBACKS), 'callbacks'],
   [PROMOTION_HOOK, 'pre_promote'],

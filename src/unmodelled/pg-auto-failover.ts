@@ -12,7 +12,7 @@ import {
   FILE,
   NAME,
   OF_MANAGER,
-  REBUILD,
+  SLOW_REBUILD,
   unlessDefault,
 } from './tool-rules.ts';
 
@@ -21,7 +21,7 @@ export const AUTO_FAILOVER_KEYS = new KeyTable(OF_MANAGER, [
   [ADDRESS, 'hostname'],
   [FILE, 'backup_directory'],
   [ACCESS, 'ssl'],
-  [REBUILD, 'maximum_backup_rate'],
+  [SLOW_REBUILD, 'maximum_backup_rate'],
   [
     harmless('it only compares the versions of the monitor and its extension'),
     'enable_version_checks',

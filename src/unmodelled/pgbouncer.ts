@@ -32,6 +32,18 @@ const NOT_SENT = harmless('it only concerns parameters that simulated clients do
 /** The effects of the settings that every file has, which are not worth a warning. */
 export const OF_EVERY_FILE: readonly Effect[] = [ADDRESS, FILE, NAME, LOGGING, ACCESS, NOT_SENT];
 
+/** The parameters that only say how names are found and values are shown. */
+const COSMETIC =
+  /^(?:extra_float_digits|search_path|application_name|client_encoding|timezone|\w+style|)$/i;
+
+/** PgBouncer drops all of a client's `options` if the list has that word, or else those listed. */
+function effectOfIgnoredParameters(list: unknown): Effect {
+  const names = String(list).split(/[\s,'"]+/);
+  return names.every((name) => COSMETIC.test(name))
+    ? NOT_SENT
+    : gapWhen('anything', 'client_options');
+}
+
 const COMMIT_LEVEL = /^set synchronous_commit(?: ?= ?| to )'?(on|off|local|remote_write)'? ?;?$/i;
 
 function effectOfConnectQuery(value: unknown): Effect {
@@ -51,7 +63,8 @@ export const PGBOUNCER_KEYS = new KeyTable(OF_PROXY, [
   [NAME, 'dbname service_name job_name application_name application_name_add_host'],
   [LOGGING, 'log_* syslog* stats_period'],
   [ACCESS, 'user admin_users stats_users auth_* client_tls* server_tls*'],
-  [NOT_SENT, 'ignore_startup_parameters track_extra_parameters client_encoding datestyle timezone'],
+  [effectOfIgnoredParameters, 'ignore_startup_parameters'],
+  [NOT_SENT, 'track_extra_parameters client_encoding datestyle timezone'],
   [harmless('it only sends a notice to the client'), 'query_wait_notify login_notify_message'],
   [
     harmless('it only tunes how PgBouncer reads its sockets'),

@@ -8,6 +8,7 @@ import { KeyTable, type Rule, whenOn } from './key-table.ts';
 import {
   ACCESS,
   ADDRESS,
+  BASE_BACKUP_OPTIONS,
   FAILOVER,
   FILE,
   LOGGING,
@@ -15,6 +16,7 @@ import {
   OF_MANAGER,
   PROMOTION_HOOK,
   REBUILD,
+  SLOW_REBUILD,
   unlessDefault,
   whenBelow,
   whenMatching,
@@ -40,11 +42,10 @@ export const REPMGR_KEYS = new KeyTable(OF_MANAGER, [
     `log_level log_facility log_file log_status_interval monitoring_history log*
     replication_lag_warning replication_lag_critical archive_ready_warning archive_ready_critical`,
   ],
-  [
-    REBUILD,
-    `pg_basebackup_options rsync_options tablespace_mapping barman_host barman_server barman_config
-    pg_backupapi_*`,
-  ],
+  [BASE_BACKUP_OPTIONS, 'pg_basebackup_options'],
+  [whenOn(SLOW_REBUILD), 'rsync_options'],
+  [REBUILD, 'tablespace_mapping'],
+  [whenOn(SLOW_REBUILD), 'barman_host barman_server barman_config pg_backupapi_*'],
   [harmless('it only gives a standby another source of WAL'), 'restore_command'],
   [harmless('it only removes files from the archive'), 'archive_cleanup_command'],
   [

@@ -21,7 +21,21 @@ export const FILE: Effect = harmless('it only names a file or a directory');
 export const LOGGING: Effect = harmless('it only concerns logs and monitoring');
 export const ACCESS: Effect = harmless('it only concerns credentials, encryption or access');
 export const CREATION: Effect = harmless('it acts only when the cluster is created');
-export const REBUILD: Effect = harmless('it only says how a server is copied or rewound');
+export const REBUILD: Effect = harmless('it does not slow the copy or the rewind of a server');
+export const SLOW_REBUILD: GapEffect = gapWhen('rebuild', 'base_backups');
+
+/** The options of pg_basebackup, of which some limit its rate or add work for each byte. */
+export const BASE_BACKUP_OPTIONS: Rule = whenMatching(
+  /max-rate|compress|gzip|manifest-checksums|[\s"]-[PRvwW]*[rzZ]/,
+  SLOW_REBUILD,
+  REBUILD,
+);
+
+/** Patroni's ways to create a replica. It tries them in order, and a run has only pg_basebackup. */
+export const REPLICA_METHODS: Rule = (value) =>
+  value !== undefined && ([value].flat()[0] ?? 'basebackup') === 'basebackup'
+    ? REBUILD
+    : SLOW_REBUILD;
 
 const DEFAULT = harmless('it has its default value');
 

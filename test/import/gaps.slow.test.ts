@@ -60,9 +60,18 @@ test.each<[string, Files, string]>([
   ['a costly setting', conf('log_statement_stats = on'), 'work'],
   ['a slot', patroni({ slots: { cdc: { type: 'physical' } } }), 'space'],
   ['a slot under its former key', patroni({ permanent_slots: { cdc: {} } }), 'space'],
+  ['a slow rebuild', patroni({ postgresql: { basebackup: { 'max-rate': '9M' } } }), 'rebuild'],
   ['an included file', { 'schema.sql': `${SCHEMA}\n\\i triggers.sql\n` }, 'plan'],
 ])('a gap is stored for %s', async (_, files, outcome) => {
   expect(unreadOf(await valuesOf(files)).flatMap(({ affects }) => affects)).toEqual([outcome]);
+});
+
+test('`options` that a pooler ignores are a gap only once a client has some', async () => {
+  const ini = '[pgbouncer]\nignore_startup_parameters = extra_float_digits,options\n';
+  const values = await valuesOf({ 'pgbouncer.ini': ini });
+  expect(unreadOf(values)).toEqual([]);
+  values.workload.clients.app.options = '-c lock_timeout=1s';
+  expect(unreadOf(values)).toMatchObject([{ when: 'client_options' }]);
 });
 
 test.each<[string, Files]>([

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
 import { readSource } from '../../src/cli/import/sources.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
@@ -49,12 +50,26 @@ async function imported(files: Record<string, string>) {
 
 test.each([
   ['0.0.0.0:5432', ['downtime', 'lag', 'loss']],
-  ['127.0.0.1:5432', ['lag']],
+  ['127.0.0.1:5432', []],
 ])('a member on %s that admits only local standbys leaves %j open', async (listen, open) => {
   const pg_hba = ['host replication all 127.0.0.1/32 md5', 'host all all samenet md5'];
   const text = `${PATRONI}postgresql: ${JSON.stringify({ listen, pg_hba })}\n`;
   const { notes } = await importTexts({ 'patroni.yml': text });
   expect(notes.flatMap(({ unread }) => unread?.affects ?? []).sort()).toEqual(open);
+});
+
+test.each([
+  [['127.0.0.1:5432', '127.0.0.1:5433'], false],
+  [['127.0.0.1:5432', '10.0.0.2:5432'], true],
+])('members on %j whose shared pg_hba has only loopback leave a gap: %s', async (all, isGap) => {
+  const pg_hba = ['host replication all 127.0.0.1/32 md5', 'host all all 127.0.0.1/32 md5'];
+  const files = all.map((listen, i) => {
+    const bootstrap = { pg_hba, dcs: { postgresql: { pg_hba } } };
+    const config = { scope: 'shop', name: `db${i}`, bootstrap, postgresql: { listen } };
+    return [`db${i}.yml`, stringify({ ...config, etcd3: { host: 'e1:2379' } })];
+  });
+  const { notes } = await importTexts(Object.fromEntries(files));
+  expect(notes.some(({ unread }) => unread)).toBe(isGap);
 });
 
 describe('importing pgbouncer.ini', () => {

@@ -196,23 +196,51 @@ test.each(['{postgresql: R}', '{bootstrap: {dcs: {postgresql: R}}}'])(
 );
 
 const STANDBYS = 'host replication replicator 10.0.0.0/8 md5';
+const LOOPBACK = ['host replication all 127.0.0.1/32 md5', 'host all all 127.0.0.1/32 md5'];
 
 test.each([
   ['none', [STANDBYS, 'host all all 0.0.0.0/0 md5']],
   ['none', [STANDBYS, 'hostnossl all all all reject', 'hostssl all all all md5']],
   ['none', [STANDBYS, 'host shop app 10.0.0.0/8 md5', 'host all all all reject # the rest']],
-  ['none', ['host replication all 127.0.0.1/32 md5', 'host all all 127.0.0.1/32 md5']],
+  ['anything', LOOPBACK],
   ['errors', [STANDBYS]],
   ['errors', [STANDBYS, 'local all all peer']],
   ['errors', [STANDBYS, 'host all all 127.0.0.1/32 md5', 'host all all all reject']],
   ['errors', [STANDBYS, 'host all all 0.0.0.0/0 reject', 'host all all 0.0.0.0/0 md5']],
-  ['lag', ['local replication all trust', 'host all all 0.0.0.0/0 md5']],
-  ['lag', ['host replication all 127.0.0.1/32 md5', 'host all all samenet md5']],
+  ['replication', ['local replication all trust', 'host all all 0.0.0.0/0 md5']],
+  ['replication', ['host replication all 127.0.0.1/32 md5', 'host all all samenet md5']],
   ['anything', ['host all all all reject']],
 ])("a manager's pg_hba leaves the gap %s: %j", (gap, lines) => {
   expect(effectOfHba(lines).gap).toBe(gap);
   const gaps = gapsOf(stringify({ patroni: { postgresql: { pg_hba: lines } } }));
   expect(gaps).toEqual(gap === 'none' ? [] : [gap]);
+});
+
+test.each([
+  [{ host: 'box', connect: 'pg1' }, []],
+  [{ connect: 'pg1' }, ['errors']],
+])('with all servers on one host, loopback lines leave the client %j the gaps %j', (app, gaps) => {
+  for (const key of ['postgresql', 'bootstrap']) {
+    const { scenario } = loadScenario({
+      servers: { pg1: { host: 'box' }, pg2: { host: 'box', standby_of: 'pg1' } },
+      hosts: { box: {} },
+      workload: { clients: { app: { run: 'select-only', ...app } } },
+      patroni: { [key]: { pg_hba: LOOPBACK } },
+    });
+    expect(scenario.gaps.map(({ kind }) => kind)).toEqual(gaps);
+  }
+});
+
+test.each([
+  ['patroni: {postgresql: {basebackup: [verbose, max-rate: 200M]}}', true],
+  ['patroni: {postgresql: {basebackup: {checkpoint: fast}}}', false],
+  ['patroni: {postgresql: {create_replica_methods: [wal_e, basebackup]}}', true],
+  ['patroni: {postgresql: {create_replica_methods: [basebackup]}}', false],
+  ['repmgr: {pg_basebackup_options: -r 10M}', true],
+  ['repmgr: {pg_basebackup_options: --waldir=/wal-root}', false],
+  ['pg_auto_failover: {maximum_backup_rate: 10M}', true],
+])('%s may slow a rebuild: %s', (sections, isGap) => {
+  expect(gapsOf(sections)).toEqual(isGap ? ['rebuild if base_backups > 0'] : []);
 });
 
 test.each([

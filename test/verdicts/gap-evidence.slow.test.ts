@@ -138,6 +138,41 @@ test('an unread timer needs a fault, a hook needs a promotion, and a route needs
   expect(runs.map((faults) => openIn({}, faults))).toEqual([1, 1, 1]);
 });
 
+test('a limit on the rate of a base backup matters only to the time of a rebuild', () => {
+  const patroni = { postgresql: { basebackup: { 'max-rate': '200M' } } };
+  const keys = { ...STANDBY, patroni, workload: load('select-only', { rate: '2/s' }) };
+  const slo = ['servers.pg2.basebackup.time < 5min', 'errors == 0', 'latency.p99 < 1s'];
+  const faults = [{ at: '1s', patronictl: { reinit: 'pg2' } }];
+  const rebuilt = run({ ...keys, duration: '60s', faults, slo });
+  expect(rebuilt.slo).toMatchObject([{ basis: 'gap' }, { holds: true }, { holds: true }]);
+  expect(openOf(run({ ...keys, faults: [{ at: '1s', pause: 'pg2', for: '100ms' }] }))).toEqual([]);
+});
+
+test('a pg_hba without standbys leaves lag open, and lost commits too after a fault', () => {
+  const pg_hba = ['host replication all 127.0.0.1/32 md5', 'host all all all md5'];
+  const slo = ['servers.pg2.replication.replay_lag.max < 9s', 'commits.lost == 0', 'errors == 0'];
+  const openAfter = (faults) =>
+    run({ ...STANDBY, patroni: { postgresql: { pg_hba } }, duration: '9s', faults, slo }).slo.map(
+      ({ basis }) => basis === 'gap',
+    );
+  expect(openAfter([])).toEqual([true, false, false]);
+  expect(openAfter([{ at: '1s', pause: 'pg2', for: '100ms' }])).toEqual([true, true, true]);
+});
+
+test.each([
+  ['extra_float_digits, options', '-c statement_timeout=1s', true],
+  ['statement_timeout', '-c statement_timeout=1s', true],
+  ['extra_float_digits', '-c statement_timeout=1s', false],
+  ['options', undefined, false],
+])('a pooler that ignores %s leaves the options %s open: %s', (list, options, isOpen) => {
+  const { slo } = run({
+    pgbouncer: { main: { server: 'pg1', conf: `ignore_startup_parameters = ${list}` } },
+    workload: load('select-only', { connect: 'pgbouncer.main', options }),
+    slo: ['servers.pg1.xmin_horizon.age.max < 3s'],
+  });
+  expect(slo).toMatchObject([isOpen ? { basis: 'gap' } : { holds: true }]);
+});
+
 test('a limit on the rate of connections matters only to clients that could exceed it', () => {
   const limit = unread({ affects: ['waits'], when: 'connection_rate', above: 20 });
   const openWith = (client) => openOf(run({ ...limit, workload: load('select-only', client) }));

@@ -7,7 +7,7 @@ import { disputedSettings } from '../unread/deciding-settings.ts';
 import { ADD_SHOW_CONFIG, noteSettings } from '../unread/facts.ts';
 import { type Member, managerOf } from './cluster.ts';
 import { isYamlWith, mapAt, placedDocumentsOf, textAt } from './documents.ts';
-import { DCS_SECTIONS } from './patroni/keys.ts';
+import { DCS_SECTIONS, shareOneHost } from './patroni/keys.ts';
 import { type MemberFacts, memberName, readMember } from './patroni/member.ts';
 import { nameByAddresses } from './patroni/nameless.ts';
 import {
@@ -87,9 +87,10 @@ export function readPatroniConfig(
   if (!usePatroni(source, draft)) return [];
   const file = { source, config };
   const dynamic = isMemberFile(config) ? bootstrapOf(file) : file;
-  applyDynamic(dynamic, dynamic === file ? '' : 'bootstrap.dcs.', draft);
+  const isOneHost = shareOneHost([file]);
+  applyDynamic(dynamic, dynamic === file ? '' : 'bootstrap.dcs.', isOneHost, draft);
   if (dynamic === file) return [{ dynamic }];
-  const facts = readMember(file, applyLocal([file], draft)[0]!, draft);
+  const facts = readMember(file, applyLocal([file], draft)[0]!, isOneHost, draft);
   if ('watchdog' in config) readWatchdog([file], device, draft);
   if (Object.keys(dynamic.config).length > 0) assumeSettings(BOOTSTRAP_HOLDS, draft);
   return [{ ...facts, dynamic }];
@@ -124,11 +125,16 @@ export function applyPatroniFiles(
   const shown = used.filter(({ isOfMember }) => !isOfMember);
   const ofMembers = used.filter(({ isOfMember }) => isOfMember);
   const members = nameByAddresses(ofOneCluster(ofMembers, draft), listed);
+  // The file of patroni_raft_controller describes a voter without Postgres.
+  const servers = members.filter(
+    ({ config }) => !('raft' in config) || 'postgresql' in config || memberName(config) !== '',
+  );
+  const isOneHost = shareOneHost(servers);
   const initial = members.map(bootstrapOf).filter(({ config }) => Object.keys(config).length > 0);
   if (shown.length > 0) {
     for (const { dynamic } of embedded) withdrawDynamic(dynamic, draft);
     draft.notes.given(['patroni']);
-    applyDynamic(leastSafe(shown, draft), '', draft);
+    applyDynamic(leastSafe(shown, draft), '', isOneHost, draft);
     for (const { source } of initial)
       draft.notes.ignored(
         source,
@@ -136,17 +142,13 @@ export function applyPatroniFiles(
         'none',
       );
   } else if (initial.length > 0) {
-    applyDynamic(leastSafe(initial, draft), 'bootstrap.dcs.', draft);
+    applyDynamic(leastSafe(initial, draft), 'bootstrap.dcs.', isOneHost, draft);
     assumeSettings(BOOTSTRAP_HOLDS, draft);
   } else if (members.length > 0 && embedded.length === 0)
     assumeSettings('Patroni has its default settings', draft);
-  // The file of patroni_raft_controller describes a voter without Postgres.
-  const servers = members.filter(
-    ({ config }) => !('raft' in config) || 'postgresql' in config || memberName(config) !== '',
-  );
   const parameters = applyLocal(servers, draft);
   const facts = members.map((file) =>
-    readMember(file, parameters[servers.indexOf(file)] ?? {}, draft),
+    readMember(file, parameters[servers.indexOf(file)] ?? {}, isOneHost, draft),
   );
   // Only a member's file can set the watchdog, so the dynamic configuration leaves it a guess.
   readWatchdog(members.length + embedded.length > 0 ? servers : shown, device, draft);

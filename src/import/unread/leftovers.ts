@@ -1,5 +1,5 @@
 /** The rule for all that an import leaves over: its kind tells which verdicts it could change. */
-import { LOAD_OUTCOMES, OUTCOMES, type Unread } from '../../scenario/unread.ts';
+import { OUTCOMES, type Unread } from '../../scenario/unread.ts';
 import type { Effect, GapEffect, GapKind } from '../../unmodelled/effects.ts';
 
 /** The verdicts that an entry of `unread` can change. */
@@ -105,8 +105,11 @@ const OF_GAPS: Readonly<Record<GapKind, Reach>> = {
   management: REACH.promotion,
   corruption: REACH.damage,
   restore: REACH.backup,
+  rebuild: { affects: ['rebuild'] },
+  // What it changes after a fault needs a second entry, of the kind `replica`.
+  replication: { affects: ['lag'] },
   wiring: REACH.route,
-  anything: { affects: [...OUTCOMES, ...LOAD_OUTCOMES.filter((each) => each !== 'plan')] },
+  anything: { affects: [...OUTCOMES, 'work', 'waits', 'errors', 'lag', 'space'] },
 };
 
 /** Returns the reach of an effect in a `KeyTable`; null if it is harmless. */

@@ -70,6 +70,13 @@ const EFFECTS = {
   },
   /** Real backups restore less, or more slowly. */
   restore: { concerns: [...OF_COMMITS, 'recovery'], direction: 'optimistic', needsFault: true },
+  /** A real base backup takes longer. */
+  rebuild: { concerns: ['recovery'], direction: 'optimistic', needsFault: true },
+  /** Real standbys receive no WAL. While no part fails, that is a gap of the kind `lag`. */
+  replication: {
+    concerns: [...OF_READS, 'lag', ...OF_FAILOVERS, ...OF_COMMITS],
+    direction: 'optimistic',
+  },
   /** The real cluster is wired in another way, so it may be down even without a fault. */
   wiring: { concerns: OF_FAILOVERS, direction: 'optimistic' },
   /** What is missing could be any setting or event. */
@@ -109,6 +116,13 @@ export function gapName(what: string): string {
 /** `what` is a key, or a phrase such as `the function audit`, which becomes `function-audit`. */
 export function gapOf(kind: GapKind, what: string, text: string): Gap {
   return { subject: gapName(what), kind, ...EFFECTS[kind], text };
+}
+
+/** Returns what remains of the gaps in a run in which no part fails. */
+export function gapsWithoutFault(gaps: readonly Gap[]): Gap[] {
+  return gaps
+    .filter(({ needsFault }) => !needsFault)
+    .map((gap) => (gap.kind === 'replication' ? { ...gap, kind: 'lag', ...EFFECTS.lag } : gap));
 }
 
 /** Returns the name of the gap that a warning declares: its subject, or else its code. */

@@ -3,7 +3,7 @@
 import { toSeconds } from '../../kernel/time.ts';
 import type { Concern } from '../../measure/meaning.ts';
 import { highestOf, type Metrics, read } from '../../measure/reading.ts';
-import type { Gap } from '../../measure/uncertainty/gaps.ts';
+import { type Gap, gapsWithoutFault } from '../../measure/uncertainty/gaps.ts';
 import { busiestResource } from '../../measure/utilization/busiest.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { inspectScripts } from '../../scenario/scripts.ts';
@@ -31,8 +31,7 @@ const MAY_LOCK = /\b(?:ALTER|CLUSTER|CREATE|DROP|FULL|LOCK|REFRESH|REINDEX|TRUNC
 
 /** Returns the gaps that the run leaves open, with the factors that hold at its load. */
 export function gapsLeftBy(gaps: readonly Gap[], witness: Witness): Gap[] {
-  const open = gaps
-    .filter(({ needsFault }) => !needsFault || hasFailures(witness))
+  const open = (hasFailures(witness) ? gaps : gapsWithoutFault(gaps))
     .filter(({ when }) => !when || UPPER_BOUNDS[when.quantity](witness) > when.above)
     .filter(({ closedBy }) => !closedBy?.some((name) => read(witness.metrics).exceeds(name)));
   const perStatement = open.reduce((sum, gap) => sum + (gap.secondsPerStatement ?? 0), 0);
@@ -53,6 +52,8 @@ const UPPER_BOUNDS: Readonly<Record<Quantity, (witness: Witness) => number>> = {
     const refused = run.total('servers.<server>.patroni.refused.pre_promote');
     return isOfFailures ? Infinity : run.amount('promotions.count') + refused;
   },
+  base_backups: ({ metrics, isOfFailures }) =>
+    isOfFailures ? Infinity : read(metrics).total('servers.<server>.basebackup.count'),
   errors: ({ metrics, isOfFailures }) =>
     isOfFailures ? Infinity : read(metrics).amount('errors') + read(metrics).amount('retries'),
   writes: ({ metrics }) => {
@@ -74,6 +75,10 @@ const UPPER_BOUNDS: Readonly<Record<Quantity, (witness: Witness) => number>> = {
     ).length,
   sessions: ({ scenario }) =>
     scenario.workload.clients.values().reduce((sum, { count }) => sum + count, 0),
+  client_options: ({ scenario }) =>
+    [...scenario.workload.clients.values()].filter(
+      ({ settings, connect }) => settings && connect.kind !== 'server',
+    ).length,
   connection_rate: (witness) => (hasFailures(witness) ? Infinity : connectionRateOf(witness)),
 };
 

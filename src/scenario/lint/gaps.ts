@@ -22,6 +22,7 @@ const OF_UNREAD: Readonly<Record<Outcome, GapKind | null>> = {
   errors: 'errors',
   lag: 'lag',
   space: 'space',
+  rebuild: 'rebuild',
 };
 
 /** Clears the gaps in SQL that no client runs, or whose work was measured on a real server. */

@@ -16,6 +16,7 @@ import type { Path } from '../../../scenario/problem.ts';
 import type { Context } from '../../../scenario/resolve/context.ts';
 import { versionText, warnUnused, withDefaults } from '../../../scenario/resolve/tool-settings.ts';
 import type { Effect } from '../../../unmodelled/effects.ts';
+import type { Layout } from '../../../unmodelled/key-table.ts';
 import {
   PATRONI_KEYS,
   PATRONI_POSTGRESQL_KEYS,
@@ -46,10 +47,10 @@ const PATRONI_ELSEWHERE: Readonly<Record<string, string>> = {
 
 /** Resolves the `patroni` section to the settings that Patroni would actually use. */
 export function resolvePatroni(
-  { context }: ManagerResolving,
+  { context, servers }: ManagerResolving,
   file: Given<typeof sections>,
 ): Patroni {
-  warnUnusedPatroni(context, file);
+  warnUnusedPatroni(context, file, layoutOf(context, [...servers.keys()]));
   const given: Record<string, unknown> = { ...file, ...file.postgresql };
   for (const [former, now] of Object.entries(PATRONI_RENAMED)) {
     if (given[former] === undefined) continue;
@@ -84,17 +85,35 @@ export function resolvePatroni(
   };
 }
 
-function warnUnusedPatroni(context: Context, file: Given<typeof sections>): void {
+/** A client is local if it runs on the host of all servers, and connects straight to one. */
+function layoutOf({ file }: Context, servers: readonly string[]): Layout {
+  const hosts = new Set(servers.map((name) => file.servers?.[name]?.host ?? name));
+  const areStandbysLocal = hosts.size === 1;
+  const areClientsLocal =
+    areStandbysLocal &&
+    Object.values(file.workload?.clients ?? {}).every(
+      ({ host = '', connect }) =>
+        hosts.has(host) && typeof connect === 'string' && servers.includes(connect),
+    );
+  return { areStandbysLocal, areClientsLocal };
+}
+
+function warnUnusedPatroni(context: Context, file: Given<typeof sections>, layout: Layout): void {
   const { postgresql = {}, watchdog = {} } = file;
   // Without a section of its own, another DCS is simulated as the default one.
   const hasStore = STORE_NAMES.some((each) => context.file[each] !== undefined);
   const replaced: readonly string[] = hasStore ? [] : STORE_NAMES.slice(1);
   const effectOf = (name: string, value: unknown): Effect =>
-    replaced.includes(name) ? PATRONI_KEYS.unknown : PATRONI_KEYS.effectOf(name, value);
+    replaced.includes(name) ? PATRONI_KEYS.unknown : PATRONI_KEYS.effectOf(name, value, layout);
   const { names } = PATRONI_KEYS;
   warnUnused(context, ['patroni'], file, { names, effectOf }, PATRONI_ELSEWHERE);
   const path = ['patroni', 'postgresql'];
-  warnUnused(context, path, postgresql, PATRONI_POSTGRESQL_KEYS, SERVERS_ELSEWHERE);
+  const ofPostgresql = {
+    names: PATRONI_POSTGRESQL_KEYS.names,
+    effectOf: (name: string, value: unknown): Effect =>
+      PATRONI_POSTGRESQL_KEYS.effectOf(name, value, layout),
+  };
+  warnUnused(context, path, postgresql, ofPostgresql, SERVERS_ELSEWHERE);
   warnUnused(context, ['patroni', 'watchdog'], watchdog, PATRONI_WATCHDOG_KEYS);
 }
 

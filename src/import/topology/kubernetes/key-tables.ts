@@ -15,8 +15,9 @@ import {
   OF_BACKUPS,
   OF_MANAGER,
   OF_PROXY,
-  REBUILD,
+  REPLICA_METHODS,
   SLOW_ARCHIVER,
+  SLOW_REBUILD,
   whenMatching,
 } from '../../../unmodelled/tool-rules.ts';
 import { group, paths } from '../unread-keys.ts';
@@ -226,7 +227,7 @@ const PERCONA = joined(OF_MANAGER, ...PGO, {
     [ADDRESS, 'expose exposeReplicas clusterServiceDNSSuffix proxy.pgBouncer.expose'],
     [LOGGING, 'pmm logcollector backups.trackLatestRestorableTime'],
     [OBJECTS, 'extensions autoCreateUserSchema'],
-    [REBUILD, 'patroni.createReplicaMethods'],
+    [REPLICA_METHODS, 'patroni.createReplicaMethods'],
     group(
       SIDECAR,
       `initContainer
@@ -338,7 +339,7 @@ const STACKGRES = joined(
       [ADDRESS, 'postgresServices replication.role pods.disableEnvoy'],
       [CREATION, 'initialData'],
       [OBJECTS, 'managedSql toInstallPostgresExtensions postgres.extensions'],
-      [REBUILD, 'replication.initialization'],
+      [SLOW_REBUILD, 'replication.initialization'],
       [ACCESS, 'configurations.credentials configurations.binding'],
       [UPDATE, 'pods.managementPolicy pods.updateStrategy'],
       [harmless("Patroni's labels, and not this probe, route the writes"), 'pods.readinessProbe'],

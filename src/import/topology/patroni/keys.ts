@@ -7,8 +7,7 @@ import {
 } from '../../../ha/patroni-settings.ts';
 import { DCS_CLIENT_KEYS } from '../../../unmodelled/dcs.ts';
 import { type Effect, harmless } from '../../../unmodelled/effects.ts';
-import { NO_REMOTE_STANDBYS } from '../../../unmodelled/hba.ts';
-import type { KeyTable } from '../../../unmodelled/key-table.ts';
+import type { KeyTable, Layout } from '../../../unmodelled/key-table.ts';
 import {
   PATRONI_BOOTSTRAP_KEYS,
   PATRONI_KEYS,
@@ -21,6 +20,8 @@ import { type DraftMap, isMap } from '../../draft.ts';
 import type { Notes } from '../../notes.ts';
 import { ADD_SHOW_ALL, hookFix } from '../../unread/facts.ts';
 import { type Leftover, type LeftoverKind, unreadOfEffect } from '../../unread/leftovers.ts';
+import { type Address, addressesIn } from '../addresses.ts';
+import { at } from '../documents.ts';
 import { reportUnread, type UnreadKey } from '../unread-keys.ts';
 
 interface Explanation extends Pick<Leftover, 'fix' | 'shownBy'> {
@@ -143,10 +144,13 @@ export class KeyAudit {
   private readonly keys: UnreadKey[] = [];
   private readonly notes: Notes;
   private readonly source: string;
+  private readonly layout: Layout;
 
-  constructor(notes: Notes, source: string) {
+  /** `isOneHost`: all members run on one host, as in a lab. */
+  constructor(notes: Notes, source: string, isOneHost: boolean) {
     this.notes = notes;
     this.source = source;
+    this.layout = { areStandbysLocal: isOneHost, areClientsLocal: isOneHost };
   }
 
   /** Takes the keys of the section at `prefix`. */
@@ -155,7 +159,7 @@ export class KeyAudit {
     for (const [key, value] of Object.entries(given)) {
       if (read.includes(key) || value === null) continue;
       const name = prefix + key;
-      const effect = effectAt(place, key, value) ?? table.effectOf(key, value);
+      const effect = effectAt(place, key, value) ?? table.effectOf(key, value, this.layout);
       if (Object.hasOwn(explained, key) && effect.gap !== 'none') {
         const { says, kind, ...rest } = explained[key]!;
         const entry = { name: key, what: `${name} ${says}`, ...rest };
@@ -164,7 +168,7 @@ export class KeyAudit {
       } else if (Object.hasOwn(HOMES, key) && !Object.hasOwn(explained, key))
         this.stray(prefix, key);
       else this.keys.push([name, effect]);
-      if (effect === NO_REMOTE_STANDBYS && listensToOtherHosts(given)) {
+      if (effect.gap === 'replication') {
         const what = `${name} admits no standby from another host`;
         const fix = 'add the lines that admit the standbys, and import the file again';
         this.notes.leftOver(this.source, { kind: 'replica', name: key, what, fix });
@@ -183,8 +187,14 @@ export class KeyAudit {
   }
 }
 
-function listensToOtherHosts({ listen }: DraftMap): boolean {
-  return typeof listen === 'string' && !/^(?:127\.[\d.]+|localhost)(?::\d+)?$/.test(listen);
+/** Whether there are files of members, and each has Postgres on the loopback address. */
+export function shareOneHost(members: readonly { readonly config: DraftMap }[]): boolean {
+  const addresses = members.map(({ config }) => {
+    const written = (key: string) => addressesIn(at(config, 'postgresql', key));
+    return written('connect_address').length > 0 ? written('connect_address') : written('listen');
+  });
+  const isLoopback = ({ host }: Address) => /^(?:127\.[\d.]+|localhost|::1)$/.test(host);
+  return members.length > 0 && addresses.every((own) => own.length > 0 && own.every(isLoopback));
 }
 
 /** Returns the effect of a key that no table can list; else undefined. */

@@ -39,9 +39,10 @@ export interface MemberFacts {
 export function readMember(
   { source, config }: Sourced,
   parameters: DraftMap,
+  isOneHost: boolean,
   draft: Draft,
 ): MemberFacts {
-  const audit = new KeyAudit(draft.notes, source);
+  const audit = new KeyAudit(draft.notes, source, isOneHost);
   const folders = ['bin_dir', 'data_dir'].map((key) => `${textAt(config, 'postgresql', key)}/`);
   const version = /(?:postgres(?:ql)?|pgsql|pg)[/-]?(1\d)\//.exec(folders.join(' '))?.[1];
   if (version !== undefined) draft.version ??= Number(version);

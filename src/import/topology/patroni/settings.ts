@@ -11,7 +11,7 @@ import {
 import { type Draft, type DraftMap, isMap } from '../../draft.ts';
 import { listOf } from '../../notes.ts';
 import { at, mapAt, SettingsCopy } from '../documents.ts';
-import { KeyAudit } from './keys.ts';
+import { KeyAudit, shareOneHost } from './keys.ts';
 
 /** A part of a configuration, and the file that it is from. */
 export interface Sourced {
@@ -28,7 +28,12 @@ export function isOn(value: unknown): boolean {
 }
 
 /** `prefix` is the path of the dynamic configuration in its file. */
-export function applyDynamic({ source, config }: Sourced, prefix: string, draft: Draft): void {
+export function applyDynamic(
+  { source, config }: Sourced,
+  prefix: string,
+  isOneHost: boolean,
+  draft: Draft,
+): void {
   const settings = new SettingsCopy(draft, source);
   const given = { ...config };
   if (Object.keys(config).length > 0) draft.managerSource = source;
@@ -52,7 +57,7 @@ export function applyDynamic({ source, config }: Sourced, prefix: string, draft:
   settings.copy(section, OF_POSTGRESQL, ['patroni'], `${prefix}postgresql.`);
   settings.parameters(parametersOf(section));
   settings.report('Patroni');
-  const audit = new KeyAudit(draft.notes, source);
+  const audit = new KeyAudit(draft.notes, source, isOneHost);
   audit.add('dynamic', config, prefix);
   auditPostgresql(audit, section, `${prefix}postgresql.`);
   audit.report();
@@ -87,7 +92,7 @@ export function applyLocal(files: readonly Sourced[], draft: Draft): DraftMap[] 
   return files.map(({ source }, index) => {
     const settings = new SettingsCopy(draft, source);
     const section = sections[index]!;
-    const audit = new KeyAudit(draft.notes, source);
+    const audit = new KeyAudit(draft.notes, source, shareOneHost(files));
     settings.copy(switches, OF_POSTGRESQL, ['patroni'], 'postgresql.');
     auditPostgresql(audit, section, 'postgresql.');
     if (at(section, 'use_slots') !== undefined) audit.stray('postgresql.', 'use_slots');
