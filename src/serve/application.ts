@@ -21,6 +21,8 @@ export interface TestOptions extends LaunchOptions {
   readonly habits?: Habits | undefined;
   /** Injects faults instead of the scenario's. Returns false if it has injected none. */
   readonly provoke?: (trial: Trial, waitUntil: WaitUntil) => Promise<boolean>;
+  /** Asked while the test runs. Once it returns true, the test ends without waiting further. */
+  readonly endsEarly?: (evidence: Evidence) => boolean;
   /** Called at the end of the test, before the application is stopped. */
   readonly onEnd?: (resultOf: ResultOf) => void;
 }
@@ -41,13 +43,17 @@ export async function testApplication(
   const { request, interrupted } = options;
   let application: Launched | null = null;
   let exitOf = (): Exit | null => application?.exit ?? null;
-  const isCutShort = (): boolean => exitOf() !== null || interrupted.aborted;
+  let hasEndedEarly = false;
+  const isCutShort = (): boolean => {
+    hasEndedEarly ||= options.endsEarly?.(cluster.evidence(null, trial?.evidence)) ?? false;
+    return hasEndedEarly || exitOf() !== null || interrupted.aborted;
+  };
   const waitUntil: WaitUntil = async (isDone) =>
     (await cluster.waitUntil(() => isCutShort() || isDone())) && !isCutShort();
 
   const begin = cluster.faults.expect();
   const send = request === undefined ? null : commandRequests(cluster, request);
-  const trial = send && new Trial(cluster, send, waitUntil, options.habits);
+  const trial: Trial | null = send && new Trial(cluster, send, waitUntil, options.habits);
   const reminder = setInterval(() => {
     const { hasBegun = true, sent = [] } = trial?.evidence ?? {};
     const how = hasBegun || latestSuccesses(sent, 0).length > 0 ? '' : describeFailures(sent);

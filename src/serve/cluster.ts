@@ -334,7 +334,7 @@ export class Cluster {
     return this.closing.catch(() => {}).then(() => this.sandbox.close());
   }
 
-  /** Ends this cluster, and returns the stage on which the next one starts with its data. */
+  /** Ends this cluster, and returns the stage on which the next one starts with the kept data. */
   async handOver(): Promise<Stage> {
     this.closing ??= this.disconnect(async () => {
       await this.pacer.stop();

@@ -44,6 +44,11 @@ export class MessageScanner {
     this.toSkip = toSkip;
   }
 
+  /** Whether the bytes so far end with a whole message. */
+  get isBetweenMessages(): boolean {
+    return this.start.length === 0 && this.toSkip === 0;
+  }
+
   push(bytes: Buffer): Message[] {
     const messages: Message[] = [];
     let rest = this.start.length === 0 ? bytes : Buffer.concat([this.start, bytes]);

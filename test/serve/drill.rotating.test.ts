@@ -12,6 +12,7 @@ const MISTAKES = [
   ['deaf', 'single', 'restart', 'application-stopped-listening'],
   ['leaks', 'single', 'lost-commit:1', 'application-no-reconnect'],
   ['leaks', 'single', 'late-answer:1', 'application-no-reconnect'],
+  ['fatal', 'single', 'lost-commit:1', 'application-no-reconnect'],
   ['idle', 'single', 'restart', 'application-unhandled-error'],
   ['sticky', 'aurora', 'switchover', 'application-read-only-connection'],
   ['replica', 'patroni', 'lagging-replica', 'application-stale-read'],

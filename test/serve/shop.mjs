@@ -8,6 +8,9 @@
  * - `leaks` never returns a connection that has failed, and `idle` has no listener for idle ones.
  * - `resumes` continues a broken transaction on a new connection.
  * - `repeats` commits the parcel before it deletes the job.
+ * - `fatal` leaks a connection only after the error of a shutdown.
+ * - `leased` takes a lease that keeps the next process's worker idle. `locks` ends the worker at
+ *   its first error, and then takes that lease.
  */
 import { rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -35,7 +38,8 @@ async function query(text, values) {
     client.release();
     return result;
   } catch (error) {
-    if (!has('leaks')) client.release(!(has('sticky') && error.code === '25006'));
+    if (!has('leaks') && !(has('fatal') && error.code === '57P01'))
+      client.release(!(has('sticky') && error.code === '25006'));
     throw error;
   }
 }
@@ -47,7 +51,11 @@ await migrator.connect();
 await migrator.query(`CREATE ${kind} TABLE IF NOT EXISTS orders (ref text UNIQUE);
   CREATE TABLE IF NOT EXISTS jobs (ref text); CREATE TABLE IF NOT EXISTS parcels (ref text);
   CREATE TABLE IF NOT EXISTS errors (message text);
-  CREATE TABLE IF NOT EXISTS beats (at timestamptz)`);
+  CREATE TABLE IF NOT EXISTS beats (at timestamptz);
+  CREATE TABLE IF NOT EXISTS leases (id int PRIMARY KEY)`);
+const LEASE = 'INSERT INTO leases VALUES (1) ON CONFLICT DO NOTHING';
+const isLockedOut = (await migrator.query('SELECT FROM leases')).rowCount > 0;
+if (has('leased')) await migrator.query(LEASE);
 await migrator.end();
 
 async function resume(ref) {
@@ -106,7 +114,8 @@ if (has('deaf')) {
   const listener = await pool.connect();
   await listener.on('notification', () => work().catch(() => {})).query('LISTEN jobs');
 } else
-  for (let isAlive = true; isAlive; await sleep(100))
-    await work().catch(() => {
-      isAlive = !has('dies');
+  for (let isAlive = !isLockedOut; isAlive; await sleep(100))
+    await work().catch(async () => {
+      isAlive = !has('dies') && !has('locks');
+      if (has('locks')) await query(LEASE).catch(() => {});
     });

@@ -70,6 +70,8 @@ export interface Reply {
   readonly bytes: Buffer;
   readonly window: Window;
   readonly meaning: Meaning;
+  /** Whether the bytes end in the middle of a message. */
+  readonly isPartial?: boolean;
   /** The transaction that the bytes end, if they end one. */
   readonly ended?: Transaction | undefined;
   /** Called once the application has the bytes. */

@@ -4,9 +4,9 @@ import { Interrupt, type Process } from '../../kernel/index.ts';
 import type { Backend } from '../../postgres/protocol/backend.ts';
 import type { Pacer } from '../pacer.ts';
 import type { TransactionLog } from '../real/transaction-log.ts';
-import type { Mishap, StatementWatch } from '../requests/statement-watch.ts';
+import type { StatementWatch, Trap } from '../requests/statement-watch.ts';
 import type { Member } from '../twins/member.ts';
-import { MessageScanner, readError } from '../wire.ts';
+import { fatalResponse, MessageScanner, readError } from '../wire.ts';
 import { type Meaning, opaque, type Reply, type Request, Window } from './cargo.ts';
 import { Listening } from './listening.ts';
 import { Statements } from './statements.ts';
@@ -16,6 +16,9 @@ const UNLOGGED_COMMANDS = /^(?:COPY|CALL|DO|CREATE|ALTER|DROP|TRUNCATE|REFRESH|G
 const SCHEMA_CHANGES = /^(?:CREATE|ALTER|DROP)\b/;
 /** These succeed even if all of an application's work fails. */
 const PREPARATIONS = /^(?:BEGIN|START|SET|RESET|DISCARD|DEALLOCATE|SAVEPOINT|ROLLBACK)\b/;
+
+/** A backend's last words in a fast shutdown (postgres.c: ProcessInterrupts). */
+const SHUTDOWN = { code: '57P01', message: 'terminating connection due to administrator command' };
 
 export class Session {
   private readonly member: Member;
@@ -39,9 +42,12 @@ export class Session {
   private hasFailed = false;
   /** Whether the present transaction has had a success that was more than a preparation. */
   private hasWorked = false;
-  /** The mishap that awaits the next answer. */
-  private mishap: Mishap | null = null;
-  private isCut = false;
+  /** The trap that awaits the next answer. */
+  private trap: Trap | null = null;
+  /** Set once pgherd has broken the connection. */
+  private broken: Pick<Trap, 'isFatal'> | null = null;
+  /** Whether the application has only a part of the last message. */
+  private isInMessage = false;
 
   constructor(member: Member, backend: Backend, pacer: Pacer, watch: StatementWatch | null) {
     this.watch = watch;
@@ -51,7 +57,7 @@ export class Session {
   }
 
   get isIdle(): boolean {
-    return this.pid !== 0 && !this.isCut && this.statements?.steps.length === 0;
+    return this.pid !== 0 && this.broken === null && this.statements?.steps.length === 0;
   }
 
   /** Tells a listener, a poller and a connection of requests apart. */
@@ -59,9 +65,9 @@ export class Session {
     return this.statements?.last?.signature;
   }
 
-  /** Closes the connection without an error. */
-  cut(): void {
-    this.isCut = true;
+  /** Closes the connection, either silently or as a shutdown does. */
+  cut(isFatal: boolean): void {
+    this.broken = { isFatal };
     this.pacer.enter(() => this.backend.endpoint.inbox.nudge());
   }
 
@@ -120,15 +126,15 @@ export class Session {
 
   private *relay(socket: Socket): Process {
     const { endpoint, server } = this.backend;
-    while (!this.isCut) {
+    while (this.broken === null) {
       const packet = endpoint.inbox.take();
       const [reply] = this.replies;
       if (packet) {
         if (packet.message?.type !== 'opaque') return;
         const { bytes, window } = packet.message.cargo as Request;
         for (const step of this.statements?.sent(bytes) ?? [])
-          this.mishap ??= this.watch?.sent(step) ?? null;
-        if (this.mishap === 'before') return;
+          this.trap ??= this.watch?.sent(step) ?? null;
+        if (this.trap?.mishap === 'before') return this.breakOff(this.trap);
         this.listening.sent(bytes);
         window.deliver(bytes, socket);
       } else if (reply === undefined) yield endpoint.inbox.receive();
@@ -136,13 +142,25 @@ export class Session {
       else if (server.wal.flushed.below(reply.meaning.lsn)) yield;
       else {
         this.replies.shift();
-        const mishap = (reply.ended && this.watch?.ended(reply.ended)) ?? this.mishap;
-        this.mishap = null;
-        if (typeof mishap === 'string' || this.losesReply(reply)) return;
-        if (mishap) yield server.context.sim.hold(mishap.stall);
+        const trap = (reply.ended && this.watch?.ended(reply.ended)) ?? this.trap;
+        this.trap = null;
+        if (typeof trap?.mishap === 'string') return this.breakOff(trap);
+        if (this.losesReply(reply)) return;
+        if (trap) yield server.context.sim.hold(trap.mishap.stall);
+        this.isInMessage = reply.isPartial === true;
         endpoint.send(opaque(reply), reply.bytes.length);
       }
     }
+    this.breakOff(this.broken);
+  }
+
+  /** Sends the error of a shutdown if a break has one, and if the protocol has room for it. */
+  private breakOff({ isFatal }: Pick<Trap, 'isFatal'>): void {
+    if (!isFatal || this.isInMessage) return;
+    const bytes = fatalResponse(SHUTDOWN);
+    const meaning: Meaning = { errors: [SHUTDOWN], successes: 0, commits: [], lsn: 0 };
+    const window = new Window({ pause() {}, resume() {} });
+    this.backend.endpoint.send(opaque({ bytes, window, meaning, onDelivery() {} }), bytes.length);
   }
 
   private losesReply({ meaning, ended }: Reply): boolean {
@@ -156,6 +174,7 @@ export class Session {
     const { member, underWay } = this;
     const readAt = Date.now();
     const { meaning, mayHaveCommitted, isIdle } = this.scan(bytes);
+    const isPartial = !this.scanner.isBetweenMessages;
     const steps = (mayHaveCommitted && this.statements?.steps.splice(0)) || [];
     this.statements?.received(bytes, isIdle);
     const hasUnloggedCommand = meaning.hasUnnamedCommit === true;
@@ -186,7 +205,8 @@ export class Session {
       }
     };
     const [last, commits] = [steps.at(-1), meaning.commits.length > 0 || hasUnloggedCommand];
-    return { bytes, window, meaning, ended: last && { steps, last, commits }, onDelivery };
+    const ended = last && { steps, last, commits };
+    return { bytes, window, meaning, isPartial, ended, onDelivery };
   }
 
   private scan(bytes: Buffer) {

@@ -1,7 +1,8 @@
 /**
  * Takes an application through the sweep and the failures of `failures.ts`. Each test has a new
- * simulated cluster with the previous one's data and ports, so no test waits for a repair.
+ * simulated cluster with the healthy run's data and ports, so no test inherits another's harm.
  */
+
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { counted } from '../../kernel/format.ts';
@@ -22,6 +23,7 @@ import {
   type Findings,
   listFailures,
 } from './failures.ts';
+import { findRepeated } from './repeats.ts';
 import {
   type ApplicationDrill,
   concludeDrill,
@@ -51,6 +53,13 @@ export interface DrillOptions extends ClusterOptions {
   onTest(text: string, cluster: Cluster): void;
   /** Gets each row as soon as it has been judged. */
   onRow(row: Row): void;
+}
+
+/** What earlier tests of the drill have shown. */
+interface Known {
+  readonly habits?: Habits;
+  /** The rows whose harm a test need not wait for again. */
+  readonly earlier?: readonly Row[];
 }
 
 const STALL_SECONDS = 5;
@@ -88,10 +97,13 @@ export async function drillApplication(
     // The first batch of the sweep follows the healthy run without a pause.
     let findings = null as Findings | null;
     let planned: SweepRow[] = [];
-    const healthy = await sweep(cluster, options, undefined, (habits) => {
+    const healthy = await sweep(cluster, options, {}, async (habits) => {
       const isPooled = subject.hosts.some((name) => name.startsWith('pgbouncer.'));
       findings = { habits, readsReplicas: cluster.account.lastStandbyReadAt !== null };
       planned = chooseRows(planSweep(habits.statements, stall * SECOND, isPooled), only);
+      await cluster.members.keepData().catch((error: Error) => {
+        whyNotReached = `the healthy data could not be copied: ${error.message}`;
+      });
       return planned.filter(isApplicable);
     });
     if (healthy === null) return null;
@@ -99,9 +111,14 @@ export async function drillApplication(
 
     const { habits } = findings;
     const failures = listFailures(cluster, findings, only);
-    const replay = async (rows: readonly SweepRow[]): Promise<TestedBatch | null> =>
-      (await renew()) ? sweep(cluster, options, habits, () => rows) : null;
     const rows = new Map<string, Row>();
+    const replay = async (
+      batch: readonly SweepRow[],
+      mayEndEarly: boolean,
+    ): Promise<TestedBatch | null> => {
+      const known = { habits, earlier: mayEndEarly ? [...rows.values()] : [] };
+      return (await renew()) ? sweep(cluster, options, known, async () => batch) : null;
+    };
     const record = (row: Row): void => {
       rows.set(row.id, row);
       options.onRow(row);
@@ -117,6 +134,7 @@ export async function drillApplication(
       let whyUntouched: string | null = null;
       const tested = await test(cluster, options, {
         habits,
+        earlier: [...rows.values()],
         async provoke(trial, waitUntil) {
           whyUntouched = await failure.provoke({ cluster, trial, waitUntil });
           return whyUntouched === null;
@@ -131,7 +149,7 @@ export async function drillApplication(
         rows.get(each.id) ?? skippedRow(each, commandOf(each.id), whyNotReached ?? why);
     return concludeDrill(healthy, findings, [
       ...[rows.get(SWEEP) ?? []].flat(),
-      ...planned.map(rowFor('the sweep ended at other faults; try it with --failure')),
+      ...planned.map(rowFor('the sweep ended at other faults')),
       ...failures.map(rowFor()),
     ]);
   } finally {
@@ -143,19 +161,22 @@ export async function drillApplication(
 async function sweep(
   cluster: Cluster,
   options: DrillOptions,
-  habits: Habits | undefined,
-  choose: (habits: Habits) => readonly SweepRow[],
+  known: Known,
+  choose: (habits: Habits) => Promise<readonly SweepRow[]>,
 ): Promise<(Tested & TestedBatch) | null> {
   let judge: TestOptions['onEnd'];
   let batch: Batch | undefined;
   const tested = await test(cluster, options, {
-    habits,
+    ...known,
     async provoke(trial, waitUntil) {
-      const rows = trial.habits ? choose(trial.habits) : [];
+      const { habits } = trial;
+      const rows = habits ? await trial.whileIdle(() => choose(habits)) : [];
       const [first, second] = rows;
       if (first === undefined) return false;
       const faults = counted(rows.flatMap((each) => each.faults).length, 'fault');
-      const all = habits ? `Sweeping again, with the ${faults} left` : `Sweeping with ${faults}`;
+      const all = known.habits
+        ? `Sweeping again, with the ${faults} left`
+        : `Sweeping with ${faults}`;
       options.onTest(second ? all : `${first.id}: ${first.title}`, cluster);
 
       const sweeper = new Sweeper({ cluster, trial, waitUntil });
@@ -178,18 +199,23 @@ function isApplicable({ obstacle }: SweepRow | Failure): boolean {
 async function test(
   cluster: Cluster,
   { command, request, shown, interrupted, onSlowStart }: DrillOptions,
-  own: Pick<TestOptions, 'habits' | 'provoke' | 'onEnd'>,
+  { earlier = [], ...own }: Known & Pick<TestOptions, 'provoke' | 'onEnd'>,
 ): Promise<Tested | null> {
+  let repeats: string | undefined;
   const log = cluster.sandbox.path('application.log');
   const file = openSync(log, 'w', 0o600);
   const launch = shown ?? { output: file, errors: file, interrupted };
   const result: ServeResult | null = await testApplication(cluster, command, {
     request,
     onSlowStart,
+    endsEarly(evidence) {
+      repeats = findRepeated(earlier, evidence);
+      return repeats !== undefined;
+    },
     ...launch,
     ...own,
   }).finally(() => closeSync(file));
-  return result && { result, output: lastLinesOf(log) };
+  return result && { result, output: lastLinesOf(log), repeats };
 }
 
 /** Indented lines are left out, because stack frames would displace the error's message. */

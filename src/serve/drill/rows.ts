@@ -20,6 +20,8 @@ export interface Tested {
   readonly result: ServeResult;
   /** The last lines that the application wrote. */
   readonly output: readonly string[];
+  /** The ID of the row whose harm it seemed to repeat, if it ended early for that reason. */
+  readonly repeats?: string | undefined;
 }
 
 export interface Row {
@@ -34,6 +36,7 @@ export interface Row {
   /** Null if the failure was not tried. */
   readonly result: ServeResult | null;
   readonly output: readonly string[];
+  readonly repeats?: string;
 }
 
 export interface ApplicationDrill {
@@ -61,7 +64,7 @@ export function skippedRow(
 export function rowOf(
   { id, title, caveat }: Pick<Failure, 'id' | 'title' | 'caveat'>,
   command: string,
-  tested: Tested,
+  { repeats, ...tested }: Tested,
   whyUntouched: string | null = null,
 ): Row {
   const { verdict, checks } = tested.result;
@@ -70,6 +73,8 @@ export function rowOf(
   const missesRequests = open.length === 1 && open[0]?.text === TOUCHES;
   if (verdict !== 'failed' && (whyUntouched !== null || missesRequests))
     return { outcome: 'untouched', harm: whyUntouched ?? 'no request needed the primary', ...row };
+  if (repeats && verdict === 'inconclusive')
+    return { outcome: 'undecided', harm: `it seems to repeat ${repeats}`, repeats, ...row };
   const harm = [describeHarm(tested.result), caveat ?? []].flat().join('; ');
   return { outcome: OUTCOMES[verdict], harm, ...row };
 }
@@ -93,6 +98,7 @@ function describeHarm(result: ServeResult): string {
   if (failed.length > 0) return failed.map((check) => describeFailed(check, result)).join(', ');
 
   const doubtful = checks.find(({ undecided }) => undecided);
+  if (requests?.isUnfinished) return 'its work is not finished even without a fault';
   if (data?.waiting.length)
     return `${counted(data.waiting.length, 'request')} unfinished in a queue`;
   if (doubtful?.text === NOT_HALF_WRITTEN && data?.halfWritten.length)

@@ -41,6 +41,7 @@ export function describeDrill(drill: ApplicationDrill, style: Style): string {
     '',
     ...tableOf(fold(failures), style),
     ...describeFindings(failures, style),
+    ...listOpenRows(failures, style),
     ...(notes.length > 0 ? ['', 'Notes', ...notes] : []),
   ].join('\n');
 }
@@ -146,7 +147,9 @@ function tableOf(rows: readonly Row[], style: Style): string[] {
 /** Explains each row that did not pass, failures first, without repeating a cause or output. */
 function describeFindings(rows: readonly Row[], style: Style): string[] {
   const withOutcome = (wanted: Outcome): Row[] =>
-    rows.filter(({ outcome, result }) => outcome === wanted && result !== null);
+    rows.filter(
+      ({ outcome, result, repeats }) => outcome === wanted && result !== null && !repeats,
+    );
   const firstRowOf = new Map<string, string>();
   let hasShownOutput = false;
 
@@ -159,7 +162,8 @@ function describeFindings(rows: readonly Row[], style: Style): string[] {
     });
     const { result, output } = row;
     const hasEnded = Boolean(result?.application.exit) || result?.requests?.log.length === 0;
-    const showsOutput = hasEnded && !hasShownOutput && result !== null;
+    const needsOutput = row.outcome === 'failed' || hasEnded || result?.requests?.isUnfinished;
+    const showsOutput = needsOutput === true && !hasShownOutput && result !== null;
     hasShownOutput ||= showsOutput;
     return [
       '',
@@ -169,6 +173,16 @@ function describeFindings(rows: readonly Row[], style: Style): string[] {
       style.faint(`  ${row.command}`),
     ];
   });
+}
+
+/** Names the undecided rows that have no explanation, by the IDs that `--failure` takes. */
+function listOpenRows(rows: readonly Row[], style: Style): string[] {
+  const ids = rows
+    .filter(({ outcome, result, repeats }) => outcome === 'undecided' && (!result || repeats))
+    .map(({ id }) => id);
+  if (ids.length === 0) return [];
+  const advice = 'To decide a test that ended early or never began, give its ID to --failure';
+  return ['', ...paragraph(`${advice}: ${ids.join(', ')}.`, style)];
 }
 
 function describeOutput({ output }: Tested, style: Style): string[] {

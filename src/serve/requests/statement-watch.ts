@@ -16,6 +16,8 @@ export type Mishap = 'before' | 'after' | { readonly stall: Nanoseconds };
 export interface Trap {
   readonly statement: RequestStatement;
   readonly mishap: Mishap;
+  /** Whether a break follows the FATAL error of a shutdown. */
+  readonly isFatal: boolean;
   /** Whether a statement is to be left alone, and not counted. */
   spares(step: Step): boolean;
   /** Called in the middle of a step of the simulation. */
@@ -70,13 +72,13 @@ export class StatementWatch {
     this.left = trap?.statement.occurrence ?? 0;
   }
 
-  /** Notes a statement that is about to reach a server. Returns its mishap, if it has one. */
-  sent(step: Step): Mishap | null {
+  /** Notes a statement that is about to reach a server. Returns the trap that it springs, if any. */
+  sent(step: Step): Trap | null {
     return this.awaitsCommit ? null : this.spring(step);
   }
 
-  /** Notes a transaction whose last answer is about to leave. Returns the mishap of that answer. */
-  ended(transaction: Transaction): Mishap | null {
+  /** Notes a transaction whose last answer is about to leave. Returns the trap of that answer. */
+  ended(transaction: Transaction): Trap | null {
     this.seen?.push({ ...transaction, at: this.clock.now });
     return this.awaitsCommit && transaction.commits ? this.spring(transaction.last) : null;
   }
@@ -86,12 +88,12 @@ export class StatementWatch {
     return this.trap?.statement.role === 'commit' && this.trap.mishap !== 'before';
   }
 
-  private spring(step: Step): Mishap | null {
+  private spring(step: Step): Trap | null {
     const { trap } = this;
     if (trap?.statement.signature !== step.signature || trap.spares(step)) return null;
     if (--this.left > 0) return null;
     this.trap = null;
     trap.onSpring(step);
-    return trap.mishap;
+    return trap;
   }
 }

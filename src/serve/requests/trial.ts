@@ -39,7 +39,7 @@ export const QUIET = 6 * SECOND;
 /** The last commit of a request can follow its last row by this much. */
 const AFTERMATH = SECOND;
 /** The time in which a worker must take up the requests that wait for it. */
-const WORKER_START = 60 * SECOND;
+export const WORKER_START = 60 * SECOND;
 const LONGEST_INTERVAL = 2 * SECOND;
 
 export class Trial {
@@ -60,6 +60,8 @@ export class Trial {
   private data = notChecked('the requests never succeeded');
   private isSettled = false;
   private isIgnored = false;
+  private isUnfinished = false;
+  private isStuck = false;
 
   /** Create it before the application connects. Always call `stop` at the end. */
   constructor(cluster: Cluster, send: SendRequest, waitUntil: WaitUntil, known?: Habits) {
@@ -76,10 +78,11 @@ export class Trial {
   }
 
   get evidence(): RequestEvidence {
-    const { data, isSettled, isIgnored, channels, requester } = this;
+    const { data, isSettled, isIgnored, isUnfinished, isStuck, channels } = this;
     const hasBegun = this.habits !== null;
     const untraced = this.habits?.untraced ?? [];
-    return { sent: requester.sent, hasBegun, isIgnored, channels, data, isSettled, untraced };
+    const ofStart = { hasBegun, isIgnored, isUnfinished };
+    return { sent: this.requester.sent, ...ofStart, channels, data, isSettled, isStuck, untraced };
   }
 
   /**
@@ -95,7 +98,10 @@ export class Trial {
     if (census?.size) this.untouchedRows = describeRows(census);
   }
 
-  /** Sends requests until they succeed, and learns from them. Returns false if they never do. */
+  /**
+   * Sends requests until they succeed, and learns from them. Returns false if they never do,
+   * or if their work is not finished.
+   */
   async begin(deadline: Nanoseconds): Promise<boolean> {
     const { cluster, requester, tables, untouchedRows } = this;
     await tables.take();
@@ -109,6 +115,7 @@ export class Trial {
       const successes = await this.sendBurst(deadline);
       if (successes === null) return false;
       habits = await this.learn(successes);
+      if (habits === null) return false;
     }
     if (habits === null || !(await this.waitUntil(() => true))) return false;
     this.habits = habits;
@@ -128,12 +135,14 @@ export class Trial {
     });
   }
 
-  /** Waits briefly for the work of a request. Returns whether that is done. */
-  awaitWork(token: string): Promise<boolean> {
-    const { habits, tables, cluster } = this;
-    const isFinished = (census: Census): boolean =>
-      habits !== null && areDone(habits, census, [token]);
-    return tables.until(isFinished, cluster.now + QUIET);
+  /** Waits for the work of a request, by default briefly. Returns whether that is done. */
+  awaitWork(token: string, deadline = this.cluster.now + QUIET): Promise<boolean> {
+    const { habits, tables } = this;
+    return tables.until((census, unchangedFor) => {
+      const isFinished = habits !== null && areDone(habits, census, [token]);
+      this.isStuck = !isFinished && unchangedFor >= QUIET;
+      return isFinished;
+    }, deadline);
   }
 
   /**
@@ -147,6 +156,7 @@ export class Trial {
       const lost = await tables.findLostTokens(census);
       const [{ sent }, rules] = [this.requester, cluster.tableRules];
       this.data = checkData({ sent, healthy, learned, census, lost, rules });
+      this.isStuck = isUnsettled(this.data) && unchangedFor >= QUIET;
       if (!isUnsettled(this.data)) return unchangedFor >= AFTERMATH;
       return cluster.now >= deadline && unchangedFor >= QUIET;
     };
@@ -190,18 +200,22 @@ export class Trial {
     return successes();
   }
 
-  /** Waits until the work of the healthy requests is done. */
-  private async learn(successes: readonly SentRequest[]): Promise<Habits> {
+  /** Waits until the work of the healthy requests is done. Returns null if it is not in time. */
+  private async learn(successes: readonly SentRequest[]): Promise<Habits | null> {
     const { cluster, known, mutableTables } = this;
     const healthy = successes.map(({ token }) => token);
     const drainedAt = cluster.now;
     let doneAt = drainedAt;
     this.healthy = healthy;
-    await this.tables.until((census, unchangedFor) => {
+    const end = drainedAt + WORKER_START;
+    const isDone = await this.tables.until((census, unchangedFor) => {
       this.learned = census;
       doneAt = cluster.now - unchangedFor;
       return known ? areDone(known, census, healthy) : unchangedFor >= QUIET;
-    }, drainedAt + WORKER_START);
+    }, end);
+    // Tables that cannot be read leave only the check of the data undecided.
+    this.isUnfinished = !isDone && cluster.now >= end && this.tables.failure === null;
+    if (this.isUnfinished) return null;
     if (known) return known;
 
     const from = successes[0]?.at ?? 0;

@@ -13,6 +13,7 @@ import { type Comparison, metricsOf, parseComparison } from '../../scenario/chec
 import { lastingGaps } from '../../scenario/lint/gaps.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { hasFailed, latestSuccesses } from '../requests/recovery.ts';
+import { WORKER_START } from '../requests/trial.ts';
 import {
   doubtOfDelay,
   doubtOfKeepalive,
@@ -85,7 +86,8 @@ function whyNotTested(evidence: Evidence): string | null {
   return 'the application writes to a standby even without a fault; check its connection string';
 }
 
-function whyNotBegun({ exit, now }: Evidence, { sent, isIgnored }: RequestEvidence): string {
+function whyNotBegun({ exit, now }: Evidence, requests: RequestEvidence): string {
+  const { sent, isIgnored, isUnfinished } = requests;
   const how = describeFailures(sent);
   if (exit?.status === 0) return 'the application exited with 0; keep it in the foreground';
   if (exit) return `the process ended before the requests worked (${describeExit(exit)})${how}`;
@@ -93,6 +95,11 @@ function whyNotBegun({ exit, now }: Evidence, { sent, isIgnored }: RequestEviden
     return (
       'the request succeeded without the application, which then never changed its rows; ' +
       "let the request store a job for the application, or wait for that job's effect"
+    );
+  if (isUnfinished)
+    return (
+      `the work of healthy requests was not finished within ${toSeconds(WORKER_START)} s; ` +
+      'check whether a lock or a lease of an earlier process keeps the worker idle'
     );
   if (how === '' || latestSuccesses(sent, 0).length > 0)
     return 'the test ended while pgherd was still learning from healthy requests';

@@ -18,6 +18,10 @@ export interface RequestEvidence {
   readonly hasBegun: boolean;
   /** Whether one succeeded without the application, which then never touched its rows. */
   readonly isIgnored?: boolean;
+  /** Whether healthy ones succeeded, but their work was not finished, so that no fault began. */
+  readonly isUnfinished?: boolean;
+  /** Whether the test is waiting for work that makes no progress. */
+  readonly isStuck?: boolean;
   /** The channels on which the application listened while it was healthy and idle. */
   readonly channels: readonly string[];
   readonly data: DataCheck;

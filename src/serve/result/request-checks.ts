@@ -189,7 +189,8 @@ export function describeFailures(sent: readonly SentRequest[]): string {
   return last?.message ? `; the last one ended with "${last.message}"` : '';
 }
 
-export function summarizeRequests(evidence: Evidence, { sent }: RequestEvidence): Requests {
+export function summarizeRequests(evidence: Evidence, requests: RequestEvidence): Requests {
+  const { sent, isUnfinished } = requests;
   const { account, calmSince, now } = evidence;
   const firstFaultAt = account.firstFaultAt ?? 0;
   const failed = sent.filter((each) => hasFailed(each) && (each.endedAt ?? 0) >= firstFaultAt);
@@ -198,6 +199,7 @@ export function summarizeRequests(evidence: Evidence, { sent }: RequestEvidence)
   return {
     failed: failed.length,
     failedAfterRecovery: failed.filter(({ at }) => at > recoveredAt).length,
+    ...(isUnfinished && { isUnfinished }),
     log: sent
       .slice(Math.max(0, sent.findIndex(hasSucceeded)))
       .map(({ at, endedAt, grace, ...rest }) => ({

@@ -28,6 +28,8 @@ export interface Requests {
   readonly failed: number;
   /** Those of them that began after the cluster had recovered. */
   readonly failedAfterRecovery: number;
+  /** Set if no fault began, because the work of healthy requests was not finished. */
+  readonly isUnfinished?: true;
   readonly log: readonly {
     readonly token: string;
     readonly at: number;

@@ -21,11 +21,14 @@ type Hit = { readonly request: SentRequest; readonly step: Step };
 /**
  * More breaks than the usual pools have connections, in a time that all of them share. Breaks of
  * one kind take the same path in an application, so their leaks add up, and each kind has a least.
+ * A silent break and one with FATAL take different paths, so each form gets all of this.
  */
 const REPEATS = { count: 16, time: 60 * SECOND, timeOfKind: 15 * SECOND } as const;
 /** Stalls overlap if there are more of them than this. */
 const MOST_WAVES = 10;
 const TRIES = 3;
+/** The healthy requests after a row: enough to use each connection of a pool, within these limits. */
+const HEALTHY = { perSession: 2, least: 3, most: 32 } as const;
 
 export class Sweeper {
   readonly turns: Turn[] = [];
@@ -68,6 +71,10 @@ export class Sweeper {
         this.endAt = this.now;
         if (!this.isHealed) return;
       }
+      // Stalls that overlap share the healthy requests after the last of them.
+      if (this.now >= this.scene.cluster.faults.disturbedUntil) await this.confirm();
+      this.endAt = this.now;
+      if (!this.isHealed) return;
     }
   }
 
@@ -77,11 +84,13 @@ export class Sweeper {
 
   private async repeat(fault: StatementFault, turn: Turn, share: Nanoseconds): Promise<void> {
     const { trial, waitUntil } = this.scene;
-    const until = this.now + share;
-    for (let i = 0; i < REPEATS.count && this.isHealed; i++) {
+    // A server that has committed sends its reply before any FATAL, or else neither of them.
+    const forms = fault.statement.role === 'commit' && fault.mishap === 'after' ? 1 : 2;
+    const until = this.now + forms * share;
+    for (let i = 0; i < forms * REPEATS.count && this.isHealed; i++) {
       this.isCutShort ||= this.now >= until;
       if (this.now >= until) return;
-      const hit = await this.strike(fault, turn);
+      const hit = await this.strike(fault, turn, i % forms === 1);
       if (hit === null) return;
       await waitUntil(() => trial.requester.isIdle);
       // Without a token, the retry of this job would look like the next job.
@@ -100,9 +109,9 @@ export class Sweeper {
   }
 
   /** Sends requests until one meets the fault. Returns null if none does. */
-  private async strike(fault: StatementFault, turn: Turn): Promise<Hit | null> {
+  private async strike(fault: StatementFault, turn: Turn, isFatal = false): Promise<Hit | null> {
     for (let i = 0; i < TRIES && this.isHealed && !this.missed.has(fault.statement); i++) {
-      const hit = await this.aim(fault, turn, Infinity);
+      const hit = await this.aim(fault, turn, Infinity, isFatal);
       if (hit !== null) return hit;
       await this.heal();
     }
@@ -110,7 +119,12 @@ export class Sweeper {
     return null;
   }
 
-  private async aim(fault: StatementFault, turn: Turn, until: Nanoseconds): Promise<Hit | null> {
+  private async aim(
+    fault: StatementFault,
+    turn: Turn,
+    until: Nanoseconds,
+    isFatal = false,
+  ): Promise<Hit | null> {
     const { cluster, trial, waitUntil } = this.scene;
     const { statement, mishap, title } = fault;
     let step = null as Step | null;
@@ -119,7 +133,7 @@ export class Sweeper {
     const ownerOf = ({ token }: Step): string =>
       token ?? (request.endedAt === null ? null : trial.watch.latestToken) ?? request.token;
     trial.watch.arm({
-      ...{ statement, mishap },
+      ...{ statement, mishap, isFatal },
       // No job meets two faults, so none uses up its retries.
       spares: (each) => this.turns.some(({ hits }) => hits.has(ownerOf(each))),
       onSpring(each) {
@@ -146,7 +160,7 @@ export class Sweeper {
       const next = idle.find(({ use }) => !uses.has(use)) ?? idle.find((each) => first.has(each));
       if (next === undefined) return;
       uses.add(next.use);
-      next.cut();
+      next.cut(i % 2 === 1);
       cluster.faults.note('an idle connection closes', USUAL_INTERVAL);
       await this.expose(fault, turn);
     }
@@ -156,7 +170,7 @@ export class Sweeper {
     const { cluster, trial } = this.scene;
     cluster.isRefusing = true;
     cluster.faults.note(fault.title, fault.span);
-    for (const session of trial.watch.sessions) session.cut();
+    for (const [i, session] of [...trial.watch.sessions].entries()) session.cut(i % 2 === 1);
     await this.expose(fault, turn);
   }
 
@@ -196,5 +210,29 @@ export class Sweeper {
     this.isHealed = (await waitUntil(() => works() || this.now > deadline)) && works();
     requester.isPaused = true;
     if (this.isHealed) await waitUntil(() => requester.isIdle);
+  }
+
+  /**
+   * Lets healthy requests and their work follow a row. Otherwise the next fault could close a
+   * spoiled connection, or wake a stopped worker, before anything had shown the harm.
+   */
+  private async confirm(): Promise<void> {
+    const { cluster, trial, waitUntil } = this.scene;
+    const { requester } = trial;
+    const { perSession, least, most } = HEALTHY;
+    const needed = Math.min(most, Math.max(least, perSession * trial.watch.sessions.size));
+    const from = this.now;
+    const deadline = from + cluster.evidence().patience;
+    let successes = 0;
+    while (successes < needed && this.isHealed) {
+      const request = requester.sendOne();
+      const hasEnded = (): boolean =>
+        hasSucceeded(request) || this.now > request.at + USUAL_INTERVAL;
+      this.isHealed = await waitUntil(() => requester.isIdle && hasEnded());
+      successes = hasSucceeded(request) ? successes + 1 : 0;
+      this.isHealed &&= successes > 0 || this.now <= deadline;
+      if (successes === needed && this.isHealed)
+        this.isHealed = await trial.awaitWork(request.token, Math.max(deadline, this.now + QUIET));
+    }
   }
 }

@@ -77,30 +77,41 @@ export function judgeBatch(sweeper: Sweeper, all: RequestEvidence, resultOf: Res
   return { whole, shares, suspects: [] };
 }
 
-export type TestedBatch = Batch & Pick<Tested, 'output'>;
+export type TestedBatch = Batch & Pick<Tested, 'output' | 'repeats'>;
 
-/** Yields the rows that get a verdict. `test` returns null if the drill has ended. */
+/**
+ * Yields the rows that get a verdict. `test` returns null if the drill has ended. A replay that is
+ * to name a fault may not end early, since a harmless row can take long to recover too.
+ */
 export async function* judgeSweep(
   all: readonly SweepRow[],
   first: TestedBatch,
-  test: (rows: readonly SweepRow[]) => Promise<TestedBatch | null>,
+  test: (rows: readonly SweepRow[], mayEndEarly: boolean) => Promise<TestedBatch | null>,
   commandOf: (id: string) => string,
 ): AsyncGenerator<Row> {
   const open = new Set(all);
-  const rowsOf = ({ shares, output }: TestedBatch): Row[] =>
+  const rowsOf = ({ shares, output, repeats }: TestedBatch): Row[] =>
     shares.map((share) => {
       open.delete(share.turn.row);
-      return rowOfShare(share, output, commandOf);
+      return rowOfShare(share, { output, repeats }, commandOf);
     });
 
   let batch: TestedBatch | null = first;
   for (let batches = 1; batch !== null; batches++) {
-    const { suspects, whole: result, output } = batch;
+    const { whole: result, output, repeats } = batch;
     yield* rowsOf(batch);
+    const [likeliest] = batch.suspects;
+    if (repeats && likeliest) {
+      open.delete(likeliest);
+      // What else the batch shows may be due to its other rows, which are tried again.
+      const tested = { result: { ...result, verdict: 'inconclusive' as const }, output, repeats };
+      yield rowOf(likeliest, commandOf(likeliest.id), tested);
+    }
+    const suspects: readonly SweepRow[] = repeats ? [] : batch.suspects;
     let isExplained = suspects.length === 0;
     let caveat = {};
     for (const suspect of suspects) {
-      const alone = await test([suspect]);
+      const alone = await test([suspect], false);
       if (!alone?.shares.length) {
         caveat = { caveat: 'no replay could name the fault' };
         break;
@@ -113,14 +124,14 @@ export async function* judgeSweep(
       const title = `the faults of the sweep follow each other, up to ${suspects[0]?.id}`;
       return yield rowOf({ id: SWEEP, title, ...caveat }, commandOf(SWEEP), { result, output });
     }
-    batch = open.size > 0 && batches < MOST_BATCHES ? await test([...open]) : null;
+    batch = open.size > 0 && batches < MOST_BATCHES ? await test([...open], true) : null;
   }
 }
 
 /** The title of a row that does harm names the fault which did it. */
 function rowOfShare(
   { turn: { row, hits }, result }: Share,
-  output: Tested['output'],
+  ofBatch: Omit<Tested, 'result'>,
   commandOf: (id: string) => string,
 ): Row {
   const met = new Set(hits.values());
@@ -132,7 +143,7 @@ function rowOfShare(
   const isOfIdle = row.faults[0]?.kind === 'idle';
   const why = isOfIdle ? 'no connection was idle' : 'no request sent this statement again';
   const isUntouched = met.size === 0 && !result.application.exit;
-  const tested = { result, output };
+  const tested = { result, ...ofBatch };
   return rowOf(
     { id: row.id, title, ...caveat },
     commandOf(row.id),

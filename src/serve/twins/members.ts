@@ -44,7 +44,7 @@ export class Members {
   async create(): Promise<void> {
     const { writer, all } = this;
     const standbys = all.filter(({ twin }) => twin.server.state === 'hot standby');
-    const isNew = !writer.real.takeKeptData();
+    const isNew = !(await writer.real.takeKeptData());
     if (isNew) await writer.real.create(sharedSettingsOf(all.map(({ twin }) => twin)));
     await Promise.all(standbys.map(({ real }) => real.cloneFrom(writer.real)));
 
@@ -56,16 +56,20 @@ export class Members {
     for (const standby of standbys.filter(({ source }) => source)) await this.catchUp(standby);
   }
 
-  /** Stops the real servers, and keeps the last primary's files for the next cluster. */
+  /** Keeps the primary's present data, with which each later cluster then starts. */
+  keepData(): Promise<void> {
+    return this.writer.real.keepData();
+  }
+
+  /** Stops the real servers, and removes their files. */
   async handOver(): Promise<void> {
-    const { all, writer } = this;
+    const { all } = this;
     await Promise.all(all.map(({ starting }) => starting));
     for (const member of all) {
       member.role = 'down';
       member.closeLinks();
     }
-    await Promise.all(all.map((each) => each.real.stop(each === writer ? 'fast' : 'immediate')));
-    await writer.real.keepData();
+    await Promise.all(all.map(({ real }) => real.stop('immediate')));
     await Promise.all(all.map(({ real }) => real.removeData()));
   }
 

@@ -128,8 +128,8 @@ function mishapsOf(trap, transactions) {
   const watch = new StatementWatch({ now: 0 }, new Tokens());
   watch.arm({ spares: () => false, onSpring() {}, ...trap });
   return transactions.flatMap((each) => [
-    ...each.steps.map((step) => watch.sent(step)),
-    watch.ended(each),
+    ...each.steps.map((step) => watch.sent(step)?.mishap ?? null),
+    watch.ended(each)?.mishap ?? null,
   ]);
 }
 

@@ -35,9 +35,9 @@ function batchOf(rows, { doubles = [], dies = () => false, misses = [] }) {
 
 async function sweep(application, change = (batch) => batch) {
   const replays = [];
-  const replay = async (rows) => {
+  const replay = async (rows, mayEndEarly) => {
     replays.push(rows.map(({ id }) => id).join(''));
-    return change(batchOf(rows, application));
+    return change(batchOf(rows, application), mayEndEarly);
   };
   const rows = new Map();
   for await (const row of judgeSweep(ROWS, batchOf(ROWS, application), replay, (id) => id))
@@ -91,4 +91,13 @@ test.for([
   const { rows, idsOf } = await sweep({ dies: (met) => met.includes('c') }, change);
   expect(idsOf('failed')).toBe('sweep');
   expect(rows.get('sweep').harm).toContain('no replay could name the fault');
+});
+
+test('a batch that only repeats a harm needs no replay, and its last row stays undecided', async () => {
+  const dies = (met) => met.includes('b') || met.includes('e');
+  const endEarly = (batch, mayEndEarly) =>
+    mayEndEarly && batch.suspects.length > 0 ? { ...batch, repeats: 'b' } : batch;
+  const { rows, replays, idsOf } = await sweep({ dies }, endEarly);
+  expect([idsOf('failed'), idsOf('undecided'), idsOf('passed')]).toEqual(['b', 'e', 'acdf']);
+  expect([replays, rows.get('e').repeats]).toEqual([['b', 'acdef', 'acdf'], 'b']);
 });

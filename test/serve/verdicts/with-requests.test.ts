@@ -275,6 +275,20 @@ describe('a drill', async () => {
     expect(text).not.toContain('repeat crash');
   });
 
+  test('the text has the last output of a failed application that still runs', () => {
+    const text = describeDrill(drillOf({ ...twice, output: ['pool is empty'] }), plainStyle());
+    expect([twice.result.application.exit, text]).toEqual([
+      null,
+      expect.stringContaining('pool is empty'),
+    ]);
+  });
+
+  test('the text names each test that has no verdict', () => {
+    const open = [2, 7].map((number) => ({ ...unreached, id: `late-answer:${number}` }));
+    const text = describeDrill(drillOf(twice, ...open), plainStyle()).replace(/\s+/g, ' ');
+    expect(text).toContain('--failure: late-answer:2, late-answer:7.');
+  });
+
   test('JUnit has the same outcomes', () => {
     expect(renderServeJunit(drill)).toMatch(/tests="5" failures="2" errors="0" skipped="2"/);
   });
