@@ -108,7 +108,7 @@ export function notesOfDrill({ failures }: ApplicationDrill): string[] {
 export function downtimeCell({ outcome, result }: Row): string {
   const { downtime = null, isDown = false } = result?.application ?? {};
   if (downtime === null || outcome === 'untouched' || !result?.requests?.log.length) return '';
-  if (result.application.exit) return '';
+  if (result.application.exit || result.requests.isUnfinished) return '';
   return isDown ? 'ongoing' : formatFixedSeconds(downtime, 1);
 }
 
