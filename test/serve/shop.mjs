@@ -8,6 +8,7 @@
  * - `leaks` never returns a connection that has failed, and `idle` has no listener for idle ones.
  * - `resumes` continues a broken transaction on a new connection.
  * - `repeats` commits the parcel before it deletes the job.
+ * - `spoils` stores orders in the open transaction of a read that timed out, until the next error.
  * - `fatal` leaks a connection only after the error of a shutdown.
  * - `leased` takes a lease that keeps the next process's worker idle. `locks` ends the worker at
  *   its first error, and then takes that lease.
@@ -70,7 +71,25 @@ async function resume(ref) {
   client.release();
 }
 
+let spoiled = null;
+async function readInTransaction() {
+  const client = await pool.connect();
+  for (const text of ['BEGIN', 'SELECT count(*) FROM errors', 'COMMIT'])
+    await client.query(text).catch((error) => {
+      spoiled?.release(true);
+      spoiled = text.startsWith('SELECT') && /timeout/.test(error.message) ? client : null;
+      if (spoiled === null) client.release(true);
+      throw error;
+    });
+  client.release();
+}
+
 async function order(ref) {
+  if (has('spoils')) {
+    await readInTransaction();
+    const stored = await spoiled?.query('INSERT INTO orders VALUES ($1)', [ref]).catch(() => null);
+    if (stored) return;
+  }
   if (has('resumes')) return resume(ref);
   if (has('unlogged')) return query('INSERT INTO orders VALUES ($1)', [ref]);
   await query(

@@ -5,6 +5,7 @@ import { drillShop } from './drilled.ts';
 
 /** Each of these rows fails when it is tried alone. */
 const FAILING_ALONE = [
+  ['spoils', 'late-answer:2'],
   ['swallows', 'lost-commit:1'],
   ['resumes', 'lost-write:1'],
   ['repeats', 'lost-commit:3'],
@@ -18,13 +19,16 @@ const outcomesOf = ({ failures }) =>
   Object.fromEntries(failures.map(({ id, outcome }) => [id, outcome]));
 
 describe.concurrent('a drill', { timeout: 900_000 }, () => {
-  test.for(sampleOf(FAILING_ALONE, 1))(
+  test.for(sampleOf(FAILING_ALONE, 4))(
     'never passes the row that fails alone for %s',
     async ([mistake, id], context) => {
       const alone = await drillShop(context, 'single', [id], [mistake]);
       const whole = await drillShop(context, 'single', ['sweep'], [mistake]);
       context.expect([outcomesOf(alone)[id], whole.status]).toEqual(['failed', 1]);
-      context.expect(['failed', 'undecided']).toContain(outcomesOf(whole)[id]);
+      // If other rows do the same harm first, this one is not waited for.
+      const doesHarmFirst = ['spoils', 'repeats', 'deaf'].includes(mistake);
+      const allowed = doesHarmFirst ? ['failed'] : ['failed', 'undecided'];
+      context.expect(allowed).toContain(outcomesOf(whole)[id]);
     },
   );
 

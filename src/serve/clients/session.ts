@@ -48,6 +48,8 @@ export class Session {
   private broken: Pick<Trap, 'isFatal'> | null = null;
   /** Whether the application has only a part of the last message. */
   private isInMessage = false;
+  /** The statements that the server has got since the application's last answer. */
+  private unanswered = 0;
 
   constructor(member: Member, backend: Backend, pacer: Pacer, watch: StatementWatch | null) {
     this.watch = watch;
@@ -132,9 +134,10 @@ export class Session {
       if (packet) {
         if (packet.message?.type !== 'opaque') return;
         const { bytes, window } = packet.message.cargo as Request;
-        for (const step of this.statements?.sent(bytes) ?? [])
-          this.trap ??= this.watch?.sent(step) ?? null;
+        const steps = this.statements?.sent(bytes) ?? [];
+        for (const step of steps) this.trap ??= this.watch?.sent(step) ?? null;
         if (this.trap?.mishap === 'before') return this.breakOff(this.trap);
+        this.unanswered += steps.length;
         this.listening.sent(bytes);
         window.deliver(bytes, socket);
       } else if (reply === undefined) yield endpoint.inbox.receive();
@@ -144,9 +147,11 @@ export class Session {
         this.replies.shift();
         const trap = (reply.ended && this.watch?.ended(reply.ended)) ?? this.trap;
         this.trap = null;
-        if (typeof trap?.mishap === 'string') return this.breakOff(trap);
+        if (typeof trap?.mishap === 'string')
+          return this.breakOff(trap, reply.ended?.commits ? 0 : 1);
         if (this.losesReply(reply)) return;
         if (trap) yield server.context.sim.hold(trap.mishap.stall);
+        this.unanswered = 0;
         this.isInMessage = reply.isPartial === true;
         endpoint.send(opaque(reply), reply.bytes.length);
       }
@@ -154,9 +159,12 @@ export class Session {
     this.breakOff(this.broken);
   }
 
-  /** Sends the error of a shutdown if a break has one, and if the protocol has room for it. */
-  private breakOff({ isFatal }: Pick<Trap, 'isFatal'>): void {
-    if (!isFatal || this.isInMessage) return;
+  /**
+   * Sends the error of a shutdown if a break has one. No server sends it in place of a commit's
+   * reply, so all unanswered statements must be among the `harmless` ones, which committed nothing.
+   */
+  private breakOff({ isFatal }: Pick<Trap, 'isFatal'>, harmless = 0): void {
+    if (!isFatal || this.isInMessage || this.unanswered > harmless) return;
     const bytes = fatalResponse(SHUTDOWN);
     const meaning: Meaning = { errors: [SHUTDOWN], successes: 0, commits: [], lsn: 0 };
     const window = new Window({ pause() {}, resume() {} });

@@ -94,17 +94,16 @@ export async function drillApplication(
     await options.prepare(cluster);
     if (interrupted.aborted) return null;
 
-    // The first batch of the sweep follows the healthy run without a pause.
     let findings = null as Findings | null;
     let planned: SweepRow[] = [];
-    const healthy = await sweep(cluster, options, {}, async (habits) => {
-      const isPooled = subject.hosts.some((name) => name.startsWith('pgbouncer.'));
-      findings = { habits, readsReplicas: cluster.account.lastStandbyReadAt !== null };
-      planned = chooseRows(planSweep(habits.statements, stall * SECOND, isPooled), only);
-      await cluster.members.keepData().catch((error: Error) => {
-        whyNotReached = `the healthy data could not be copied: ${error.message}`;
-      });
-      return planned.filter(isApplicable);
+    const healthy = await test(cluster, options, {
+      async provoke({ habits }) {
+        if (habits === null) return false;
+        const isPooled = subject.hosts.some((name) => name.startsWith('pgbouncer.'));
+        findings = { habits, readsReplicas: cluster.account.lastStandbyReadAt !== null };
+        planned = chooseRows(planSweep(habits.statements, stall * SECOND, isPooled), only);
+        return false;
+      },
     });
     if (healthy === null) return null;
     if (findings === null) return concludeDrill(healthy, null, []);
@@ -117,13 +116,13 @@ export async function drillApplication(
       mayEndEarly: boolean,
     ): Promise<TestedBatch | null> => {
       const known = { habits, earlier: mayEndEarly ? [...rows.values()] : [] };
-      return (await renew()) ? sweep(cluster, options, known, async () => batch) : null;
+      return (await renew()) ? sweep(cluster, options, known, batch) : null;
     };
     const record = (row: Row): void => {
       rows.set(row.id, row);
       options.onRow(row);
     };
-    for await (const row of judgeSweep(planned.filter(isApplicable), healthy, replay, commandOf))
+    for await (const row of judgeSweep(planned.filter(isApplicable), replay, commandOf))
       record(row);
 
     const tried = failures.filter(isApplicable);
@@ -149,7 +148,7 @@ export async function drillApplication(
         rows.get(each.id) ?? skippedRow(each, commandOf(each.id), whyNotReached ?? why);
     return concludeDrill(healthy, findings, [
       ...[rows.get(SWEEP) ?? []].flat(),
-      ...planned.map(rowFor('the sweep ended at other faults')),
+      ...planned.map(rowFor('the sweep ended before it')),
       ...failures.map(rowFor()),
     ]);
   } finally {
@@ -157,27 +156,21 @@ export async function drillApplication(
   }
 }
 
-/** Tests the rows that `choose` returns as one batch. Returns null if it was interrupted. */
+/** Tests `rows` as one batch. Returns null if it was interrupted. */
 async function sweep(
   cluster: Cluster,
   options: DrillOptions,
   known: Known,
-  choose: (habits: Habits) => Promise<readonly SweepRow[]>,
+  rows: readonly SweepRow[],
 ): Promise<(Tested & TestedBatch) | null> {
   let judge: TestOptions['onEnd'];
   let batch: Batch | undefined;
   const tested = await test(cluster, options, {
     ...known,
     async provoke(trial, waitUntil) {
-      const { habits } = trial;
-      const rows = habits ? await trial.whileIdle(() => choose(habits)) : [];
       const [first, second] = rows;
-      if (first === undefined) return false;
       const faults = counted(rows.flatMap((each) => each.faults).length, 'fault');
-      const all = known.habits
-        ? `Sweeping again, with the ${faults} left`
-        : `Sweeping with ${faults}`;
-      options.onTest(second ? all : `${first.id}: ${first.title}`, cluster);
+      options.onTest(second ? `Sweeping with ${faults}` : `${first?.id}: ${first?.title}`, cluster);
 
       const sweeper = new Sweeper({ cluster, trial, waitUntil });
       await trial.whileIdle(() => sweeper.run(rows));

@@ -76,22 +76,20 @@ export class RealServer {
     return FIRST_PORT + this.index;
   }
 
-  private get address(): string {
-    return `host=${this.sandbox.folder} port=${this.port} dbname=postgres`;
-  }
-
-  /** Copies the files that an earlier cluster has kept. Returns false if there are none. */
+  /** Copies the files that the first cluster has kept. Returns false if there are none. */
   async takeKeptData(): Promise<boolean> {
     const kept = this.sandbox.path(KEPT_DATA);
     if (existsSync(kept)) await this.sandbox.run('cp', ['-Rp', kept, this.data]);
     return this.hasData;
   }
 
-  /** Keeps a copy of the running server's files for later clusters, as after a clean shutdown. */
+  /** Keeps the stopped server's files as after a clean shutdown, unless some are kept already. */
   async keepData(): Promise<void> {
-    const kept = this.sandbox.path(KEPT_DATA);
-    await this.copyTo(kept);
-    await this.sandbox.run('postgres', ['--single', '-D', kept, 'postgres']);
+    const { sandbox, data } = this;
+    if (existsSync(sandbox.path(KEPT_DATA))) return;
+    rmSync(`${data}/standby.signal`, { force: true });
+    await sandbox.run('postgres', ['--single', '-D', data, 'postgres']);
+    renameSync(data, sandbox.path(KEPT_DATA));
   }
 
   removeData(): Promise<void> {
@@ -124,25 +122,16 @@ export class RealServer {
   /** Makes the stopped server's files follow those of a running one. */
   async rebuildFrom(source: RealServer, mayRewind: boolean): Promise<void> {
     const { sandbox, data } = this;
+    const from = `host=${sandbox.folder} port=${source.port} dbname=postgres`;
     await source.ask('CHECKPOINT');
     try {
       if (!mayRewind || !this.hasData) throw new Error('there is nothing to rewind');
       rmSync(`${data}/standby.signal`, { force: true });
-      await sandbox.run('pg_rewind', [
-        '--no-sync',
-        '-D',
-        data,
-        `--source-server=${source.address}`,
-      ]);
+      await sandbox.run('pg_rewind', ['--no-sync', '-D', data, `--source-server=${from}`]);
     } catch {
       await this.removeData();
-      await source.copyTo(data);
+      await sandbox.run('pg_basebackup', ['--no-sync', '-c', 'fast', '-D', data, '-d', from]);
     }
-  }
-
-  private copyTo(folder: string): Promise<void> {
-    const { sandbox, address } = this;
-    return sandbox.run('pg_basebackup', ['--no-sync', '-c', 'fast', '-D', folder, '-d', address]);
   }
 
   async start(role: 'primary' | 'standby', settings: Settings): Promise<void> {

@@ -39,7 +39,7 @@ export const QUIET = 6 * SECOND;
 /** The last commit of a request can follow its last row by this much. */
 const AFTERMATH = SECOND;
 /** The time in which a worker must take up the requests that wait for it. */
-export const WORKER_START = 60 * SECOND;
+const WORKER_START = 60 * SECOND;
 const LONGEST_INTERVAL = 2 * SECOND;
 
 export class Trial {
@@ -135,14 +135,17 @@ export class Trial {
     });
   }
 
-  /** Waits for the work of a request, by default briefly. Returns whether that is done. */
-  awaitWork(token: string, deadline = this.cluster.now + QUIET): Promise<boolean> {
-    const { habits, tables } = this;
-    return tables.until((census, unchangedFor) => {
-      const isFinished = habits !== null && areDone(habits, census, [token]);
+  /** Waits briefly for the work of a request, or as `settle` does. Returns whether it is done. */
+  async awaitWork(token: string, deadline?: Nanoseconds): Promise<boolean> {
+    const { habits, tables, cluster } = this;
+    let isFinished = false;
+    const isOver = (census: Census, unchangedFor: Nanoseconds): boolean => {
+      isFinished = habits !== null && areDone(habits, census, [token]);
       this.isStuck = !isFinished && unchangedFor >= QUIET;
-      return isFinished;
-    }, deadline);
+      return isFinished || (this.isStuck && cluster.now >= (deadline ?? 0));
+    };
+    await tables.until(isOver, deadline ? this.lastChanceAfter(deadline) : cluster.now + QUIET);
+    return isFinished;
   }
 
   /**
@@ -160,8 +163,7 @@ export class Trial {
       if (!isUnsettled(this.data)) return unchangedFor >= AFTERMATH;
       return cluster.now >= deadline && unchangedFor >= QUIET;
     };
-    const end = Math.max(deadline, cluster.now) + Math.max(cluster.patience, 2 * QUIET);
-    this.isSettled = await tables.until(isDone, end, deadline);
+    this.isSettled = await tables.until(isDone, this.lastChanceAfter(deadline), deadline);
     const isShort = isUnsettled(this.data);
     if (isShort && tables.hasGap && (await cluster.countCommits().catch(() => null))?.lost !== 0)
       this.data = notChecked('a server could not be read in a failover that may have lost commits');
@@ -177,6 +179,10 @@ export class Trial {
 
   stop(): void {
     this.requester.stop();
+  }
+
+  private lastChanceAfter(deadline: Nanoseconds): Nanoseconds {
+    return Math.max(deadline, this.cluster.now) + Math.max(this.cluster.patience, 2 * QUIET);
   }
 
   private drain(): Promise<boolean> {
@@ -207,7 +213,7 @@ export class Trial {
     const drainedAt = cluster.now;
     let doneAt = drainedAt;
     this.healthy = healthy;
-    const end = drainedAt + WORKER_START;
+    const end = drainedAt + Math.max(WORKER_START, cluster.patience);
     const isDone = await this.tables.until((census, unchangedFor) => {
       this.learned = census;
       doneAt = cluster.now - unchangedFor;

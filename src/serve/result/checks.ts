@@ -13,7 +13,6 @@ import { type Comparison, metricsOf, parseComparison } from '../../scenario/chec
 import { lastingGaps } from '../../scenario/lint/gaps.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { hasFailed, latestSuccesses } from '../requests/recovery.ts';
-import { WORKER_START } from '../requests/trial.ts';
 import {
   doubtOfDelay,
   doubtOfKeepalive,
@@ -98,8 +97,8 @@ function whyNotBegun({ exit, now }: Evidence, requests: RequestEvidence): string
     );
   if (isUnfinished)
     return (
-      `the work of healthy requests was not finished within ${toSeconds(WORKER_START)} s; ` +
-      'check whether a lock or a lease of an earlier process keeps the worker idle'
+      'the work of healthy requests was not finished; raise --wait if the worker is slow, or ' +
+      'check whether a lock or a lease keeps it idle'
     );
   if (how === '' || latestSuccesses(sent, 0).length > 0)
     return 'the test ended while pgherd was still learning from healthy requests';

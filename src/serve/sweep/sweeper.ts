@@ -24,7 +24,7 @@ type Hit = { readonly request: SentRequest; readonly step: Step };
  * A silent break and one with FATAL take different paths, so each form gets all of this.
  */
 const REPEATS = { count: 16, time: 60 * SECOND, timeOfKind: 15 * SECOND } as const;
-/** Stalls overlap if there are more of them than this. */
+/** Stalls overlap if there are more of them than this, until the application has timed out. */
 const MOST_WAVES = 10;
 const TRIES = 3;
 /** The healthy requests after a row: enough to use each connection of a pool, within these limits. */
@@ -55,6 +55,7 @@ export class Sweeper {
       const common = REPEATS.time / (all.length - stalls.length);
       return Math.max(common, REPEATS.timeOfKind / alike.length);
     };
+    let hasTimedOut = false;
     for (const row of rows) {
       const turn: Turn = { row, from: this.now, hits: new Map() };
       this.turns.push(turn);
@@ -64,9 +65,13 @@ export class Sweeper {
         else if (stalls.includes(fault)) {
           const isFirst =
             stalls.find((each) => each.statement.role === fault.statement.role) === fault;
-          if ((await this.strike(fault, turn)) && isFirst) await this.pileUp(fault, turn);
+          const hit = await this.strike(fault, turn);
+          const awaited = hit?.request.endedAt === null ? hit.request : null;
+          const answeredAt = this.scene.cluster.faults.disturbedUntil;
+          if (hit && isFirst) await this.pileUp(fault, turn);
           const endsWave = (stalls.length - 1 - stalls.indexOf(fault)) % wave === 0;
-          if (isFirst || endsWave) await this.outlast();
+          if (isFirst || endsWave || hasTimedOut) await this.outlast();
+          hasTimedOut ||= (awaited?.endedAt ?? Infinity) < answeredAt - SECOND / 2;
         } else await this.repeat(fault, turn, shareOf(fault));
         this.endAt = this.now;
         if (!this.isHealed) return;
@@ -226,13 +231,15 @@ export class Sweeper {
     let successes = 0;
     while (successes < needed && this.isHealed) {
       const request = requester.sendOne();
+      // A worker that is slower than the usual pace must not get a backlog.
       const hasEnded = (): boolean =>
-        hasSucceeded(request) || this.now > request.at + USUAL_INTERVAL;
+        (hasSucceeded(request) && requester.interval <= USUAL_INTERVAL) ||
+        this.now > request.at + requester.interval;
       this.isHealed = await waitUntil(() => requester.isIdle && hasEnded());
       successes = hasSucceeded(request) ? successes + 1 : 0;
       this.isHealed &&= successes > 0 || this.now <= deadline;
       if (successes === needed && this.isHealed)
-        this.isHealed = await trial.awaitWork(request.token, Math.max(deadline, this.now + QUIET));
+        this.isHealed = await trial.awaitWork(request.token, deadline);
     }
   }
 }

@@ -85,7 +85,6 @@ export type TestedBatch = Batch & Pick<Tested, 'output' | 'repeats'>;
  */
 export async function* judgeSweep(
   all: readonly SweepRow[],
-  first: TestedBatch,
   test: (rows: readonly SweepRow[], mayEndEarly: boolean) => Promise<TestedBatch | null>,
   commandOf: (id: string) => string,
 ): AsyncGenerator<Row> {
@@ -96,11 +95,17 @@ export async function* judgeSweep(
       return rowOfShare(share, { output, repeats }, commandOf);
     });
 
-  let batch: TestedBatch | null = first;
-  for (let batches = 1; batch !== null; batches++) {
+  for (let batches = 0; open.size > 0 && batches < MOST_BATCHES; batches++) {
+    const batch = await test([...open], true);
+    if (batch === null) return;
     const { whole: result, output, repeats } = batch;
-    yield* rowsOf(batch);
     const [likeliest] = batch.suspects;
+    if (!likeliest && batch.shares.length === 0)
+      return yield rowOf({ id: SWEEP, title: 'no fault began' }, commandOf(SWEEP), {
+        result,
+        output,
+      });
+    yield* rowsOf(batch);
     if (repeats && likeliest) {
       open.delete(likeliest);
       // What else the batch shows may be due to its other rows, which are tried again.
@@ -124,7 +129,6 @@ export async function* judgeSweep(
       const title = `the faults of the sweep follow each other, up to ${suspects[0]?.id}`;
       return yield rowOf({ id: SWEEP, title, ...caveat }, commandOf(SWEEP), { result, output });
     }
-    batch = open.size > 0 && batches < MOST_BATCHES ? await test([...open], true) : null;
   }
 }
 

@@ -56,20 +56,16 @@ export class Members {
     for (const standby of standbys.filter(({ source }) => source)) await this.catchUp(standby);
   }
 
-  /** Keeps the primary's present data, with which each later cluster then starts. */
-  keepData(): Promise<void> {
-    return this.writer.real.keepData();
-  }
-
-  /** Stops the real servers, and removes their files. */
+  /** Stops the real servers, and keeps the first cluster's data for all later ones. */
   async handOver(): Promise<void> {
-    const { all } = this;
+    const { all, writer } = this;
     await Promise.all(all.map(({ starting }) => starting));
     for (const member of all) {
       member.role = 'down';
       member.closeLinks();
     }
-    await Promise.all(all.map(({ real }) => real.stop('immediate')));
+    await Promise.all(all.map((each) => each.real.stop(each === writer ? 'fast' : 'immediate')));
+    await writer.real.keepData();
     await Promise.all(all.map(({ real }) => real.removeData()));
   }
 

@@ -25,7 +25,7 @@ async function sweep(
     faults: { disturbedUntil: 0, note() {} },
   };
   const requester = {
-    ...{ sent: [], isIdle: true },
+    ...{ sent: [], isIdle: true, interval: 250 * MILLISECOND },
     sendOne() {
       const [token, at] = [`t${this.sent.length}`, cluster.now];
       cluster.now += 200 * MILLISECOND;

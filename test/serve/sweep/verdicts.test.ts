@@ -35,13 +35,14 @@ function batchOf(rows, { doubles = [], dies = () => false, misses = [] }) {
 
 async function sweep(application, change = (batch) => batch) {
   const replays = [];
+  let batches = 0;
   const replay = async (rows, mayEndEarly) => {
+    if (batches++ === 0) return batchOf(rows, application);
     replays.push(rows.map(({ id }) => id).join(''));
     return change(batchOf(rows, application), mayEndEarly);
   };
   const rows = new Map();
-  for await (const row of judgeSweep(ROWS, batchOf(ROWS, application), replay, (id) => id))
-    rows.set(row.id, row);
+  for await (const row of judgeSweep(ROWS, replay, (id) => id)) rows.set(row.id, row);
   const idsOf = (wanted) =>
     [...rows.values()]
       .flatMap(({ id, outcome }) => (outcome === wanted ? id : []))
