@@ -1,20 +1,16 @@
 import { defineConfig } from 'vitest/config';
-import { WORKERS } from './test/ci/durations.ts';
-import { durationRecorder, LongestFirst } from './test/ci/recording.ts';
-import { retiringPool } from './test/ci/retiring-pool.ts';
-import { SAMPLE_VARIABLE } from './test/ci/turn.ts';
-import { compileFirst } from './test/compile.ts';
-import { UNCACHED } from './test/helpers/program.ts';
-import { SAMPLE, sampleReporter } from './test/helpers/sample.ts';
-import { seedReporter } from './test/helpers/seeds.ts';
+import { UNCACHED } from './scripts/shared/program.ts';
+import { seedReporter } from './scripts/shared/seeds.ts';
+import { compileFirst } from './scripts/tests/compile.ts';
+import { WORKERS } from './scripts/tests/durations.ts';
+import { durationRecorder, LongestFirst } from './scripts/tests/recording.ts';
+import { retiringPool } from './scripts/tests/retiring-pool.ts';
 
-// Every test process gets the same sample, even if a commit is added meanwhile.
-process.env[SAMPLE_VARIABLE] = String(SAMPLE);
 // A command that a test starts must simulate, whatever ran before it.
 Object.assign(process.env, UNCACHED);
 
 const SLOW = 'test/**/*.slow.test.ts';
-const ROTATING = 'test/**/*.rotating.test.ts';
+const WEEKLY = 'test/**/*.weekly.test.ts';
 
 /** npm names the script that it runs. */
 const RECORDERS = process.env['npm_lifecycle_event'] === 'test:record' ? [durationRecorder()] : [];
@@ -25,7 +21,7 @@ const NURSERY = '--max-semi-space-size=64';
 /** Most tests are short, so less inlining saves more compilation than it costs in speed. */
 const INLINING = '--max-inlined-bytecode-size-cumulative=300';
 
-const HOOKS = new URL('test/from-dist.ts', import.meta.url).href;
+const HOOKS = new URL('scripts/tests/from-dist.ts', import.meta.url).href;
 const FROM_DIST = process.env['SKIP_BUILD'] ? [] : ['--import', HOOKS];
 
 /**
@@ -42,19 +38,20 @@ export default defineConfig({
     // By default, a poll would require its condition within a second, which a slow host can miss.
     expect: { poll: { timeout: 90_000 } },
     maxWorkers: WORKERS,
-    reporters: ['default', sampleReporter, seedReporter(process.env, console.log), ...RECORDERS],
+    reporters: ['default', seedReporter(process.env, console.log), ...RECORDERS],
     sequence: { sequencer: LongestFirst },
-    execArgv: [NURSERY, INLINING, '--import', 'tsx', ...FROM_DIST],
+    execArgv: [NURSERY, INLINING, ...FROM_DIST],
     experimental: { viteModuleRunner: false, nodeLoader: false },
     isolate: false,
+    setupFiles: ['scripts/tests/seed-properties.ts'],
     pool: retiringPool,
     projects: [
       {
         extends: true,
-        test: { name: 'fast', include: ['test/**/*.test.ts'], exclude: [SLOW, ROTATING] },
+        test: { name: 'fast', include: ['test/**/*.test.ts'], exclude: [SLOW, WEEKLY] },
       },
       { extends: true, test: { name: 'slow', include: [SLOW] } },
-      { extends: true, test: { name: 'rotating', include: [ROTATING] } },
+      { extends: true, test: { name: 'weekly', include: [WEEKLY] } },
     ],
   },
 });

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the programs that the slow and rotating tests need, on Debian 12. The script that
+# Installs the programs that the slow and weekly tests need, on Debian 12. The script that
 # sources this file defines `step NAME COMMAND...`, and sets `work` to a temporary folder.
 : "${work:?}"
 

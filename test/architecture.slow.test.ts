@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ROOT } from './helpers/source.ts';
+import { ROOT } from '../scripts/shared/source.ts';
 
 // Without the catalog's declarations, a use of a component's keys or fields is a type error.
 test('the scenario language compiles without the components', () => {

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { importsOf, sourceFile, sourceFiles } from '../scripts/shared/source.ts';
 import { SECTIONS } from '../src/components/catalog.ts';
 import { SERVICES } from '../src/components/services/catalog.ts';
 import { METRICS } from '../src/measure/catalog.ts';
@@ -11,7 +12,6 @@ import {
   upTo,
   upwardImports,
 } from './helpers/layers.ts';
-import { importsOf, sourceFile, sourceFiles } from './helpers/source.ts';
 
 const SOURCES = sourceFiles('src');
 
@@ -391,4 +391,11 @@ import { DEMAND, profileDemand } from './experiments/instruments/demand.ts';`,
     const files = [file('a', 'b'), file('b', 'c'), file('c', 'b')];
     expect(importCycles(files)).toEqual([['src/run/b.ts', 'src/run/c.ts']]);
   });
+});
+
+test('only tests import from test/', () => {
+  const importing = sourceFiles('src', 'bench', 'scripts', 'validation').filter((file) =>
+    importsOf(file).some((target) => target.startsWith('test/')),
+  );
+  expect(importing.map(({ path }) => path)).toEqual([]);
 });

@@ -4,11 +4,11 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { exactTypes } from '../bench/build/exact-types.ts';
+import { exactTypes } from '../scripts/build/exact-types.ts';
+import { ROOT } from '../scripts/shared/source.ts';
+import { sampleOf } from '../scripts/tests/sample.ts';
 import { metricNames } from '../src/measure/catalog.ts';
 import { readYaml } from '../src/scenario/document/yaml.ts';
-import { sampleOf } from './helpers/sample.ts';
-import { ROOT } from './helpers/source.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-types-'));
 afterAll(() => rmSync(folder, { recursive: true }));

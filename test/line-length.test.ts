@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { pathsUnder, ROOT } from './helpers/source.ts';
+import { pathsUnder, ROOT } from '../scripts/shared/source.ts';
 
 const LINE = 100;
 
 test(`no line is longer than ${LINE} characters`, () => {
-  const long = pathsUnder('src', 'test', 'bench')
+  const long = pathsUnder('src', 'test', 'bench', 'scripts', 'validation')
     .filter((path) => path.endsWith('.ts'))
     .flatMap((path) =>
       readFileSync(join(ROOT, path), 'utf8')

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { expect, test } from 'vitest';
-import { pathsUnder, ROOT } from './helpers/source.ts';
+import { pathsUnder, ROOT } from '../scripts/shared/source.ts';
 
 const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 const SHIPPED = [...JSON.parse(read('package.json')).files, 'README.md', 'LICENSE'];
@@ -40,9 +40,10 @@ test('the contents link to every page of the manual', () => {
   expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
 });
 
-const SOURCES = ['CONTRIBUTING.md', ...pathsUnder('src', 'test', 'bench', 'scenarios')].filter(
-  (path) => !path.includes('/node_modules/'),
-);
+const SOURCES = [
+  'CONTRIBUTING.md',
+  ...pathsUnder('src', 'test', 'bench', 'scripts', 'validation', 'scenarios'),
+].filter((path) => !path.includes('/node_modules/'));
 
 test('links beside the source lead to existing files and headings', () => {
   const pages = SOURCES.filter((path) => path.endsWith('.md'));

@@ -1,7 +1,7 @@
 /** Source checks that keep small, shared jobs in one module each. */
 import { expect, test } from 'vitest';
+import { lineOf, sourceFiles } from '../scripts/shared/source.ts';
 import { METRICS, metricNames } from '../src/measure/catalog.ts';
-import { lineOf, sourceFiles } from './helpers/source.ts';
 
 const SOURCES = sourceFiles('src');
 

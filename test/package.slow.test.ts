@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { buildSync } from 'esbuild';
 import { expect, test } from 'vitest';
+import { ROOT } from '../scripts/shared/source.ts';
 import { loadScenario, simulate } from '../src/index.ts';
-import { ROOT } from './helpers/source.ts';
 
 const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 

@@ -2,9 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { SCRIPTS } from '../bench/build/assets.ts';
-import { loadSections } from '../bench/build/site.ts';
-import { folderOf } from './helpers/layers.ts';
+import { SCRIPTS } from '../scripts/build/assets.ts';
+import { loadSections } from '../scripts/build/site.ts';
 import {
   functionsOf,
   importsOf,
@@ -12,12 +11,13 @@ import {
   ROOT,
   sourceFile,
   sourceFiles,
-} from './helpers/source.ts';
+} from '../scripts/shared/source.ts';
+import { folderOf } from './helpers/layers.ts';
 import * as rules from './helpers/source-rules.ts';
 
-const FILES = sourceFiles('src', 'test', 'bench');
+const FILES = sourceFiles('src', 'test', 'bench', 'scripts', 'validation');
 const SOURCES = FILES.filter(({ path }) => path.startsWith('src/'));
-const BENCHES = FILES.filter(({ path }) => path.startsWith('bench/'));
+const BENCHES = FILES.filter(({ path }) => /^(bench|scripts|validation)\//.test(path));
 const FUNCTIONS = FILES.flatMap((file) =>
   functionsOf(file).map((found) => ({ ...found, path: file.path })),
 );
@@ -36,6 +36,7 @@ function longest(values: readonly number[]): number {
 /** What may stand beside the folders; whatever else is there got there by accident. */
 const AT_THE_TOP = [
   ...['.ci', '.gitignore', 'CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'bench'],
+  ...['scripts', 'validation'],
   ...['biome.json', 'docs', 'package-lock.json', 'package.json', 'reports', 'scenarios', 'src'],
   ...['test', 'tsconfig.build.json', 'tsconfig.json', 'vitest.config.ts', '.github', 'NOTICE'],
   '.gitattributes',
@@ -58,7 +59,7 @@ describe('sizes', () => {
         'functions',
         FUNCTIONS.map((found) => found.lines),
       ),
-      ...['src', 'test', 'bench'].map((folder) => {
+      ...['src', 'test', 'bench', 'scripts', 'validation'].map((folder) => {
         const files = FILES.filter(({ path }) => path.startsWith(`${folder}/`));
         return row(
           `files of ${folder}`,
@@ -111,7 +112,7 @@ describe('finish', () => {
   });
 
   test('the files that texts and comments name are there', () => {
-    const paths = pathsUnder('src', 'test', 'bench');
+    const paths = pathsUnder('src', 'test', 'bench', 'scripts', 'validation');
     const texts = paths.filter((path) => /\.(md|ts)$/.test(path)).concat('README.md');
     const missing = texts.flatMap((path) => {
       const named = readFileSync(join(ROOT, path), 'utf8').matchAll(/`([\w./-]+\.ts)(?::\w+)?`/g);

@@ -19,12 +19,10 @@ jobs:
     container:
       image: node:26-bookworm
       options: --init --shm-size=1g
-    timeout-minutes: 60
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
         with:
-          # The number of commits selects the rotating files and the sample of costly cases.
-          fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The script installs Compose with micromamba, since Debian 12 has only Compose 1.

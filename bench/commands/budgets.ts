@@ -1,15 +1,13 @@
 /** The ceiling on the work of each benchmark command, and the comparison with today's work. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { formatCount } from '../../src/kernel/format.ts';
 import { BENCHMARKS, type Benchmark, FINISHED, inWorkspace } from './catalog.ts';
 import { COUNTERS, type Work } from './counters.ts';
 
 const FILE = new URL('budgets.json', import.meta.url);
 const MAIN = fileURLToPath(new URL('counting-main.ts', import.meta.url));
-const TSX = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 
 /** Any change of the model draws other random numbers, which moves a count by up to this factor. */
 const NOISE = 1.02;
@@ -23,7 +21,7 @@ export function readBudgets(): Record<string, Work | undefined> {
 /** Runs the command with one thread and empty caches, and returns its work. */
 export function countWork({ line }: Pick<Benchmark, 'line'>): Promise<Work> {
   return inWorkspace(async (workspace) => {
-    const words = ['--import', TSX, MAIN, ...line.split(' ')];
+    const words = [MAIN, ...line.split(' ')];
     const { status, stderr, output } = spawnSync(process.execPath, words, {
       ...workspace,
       encoding: 'utf8',

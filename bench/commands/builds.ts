@@ -4,9 +4,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { currentCommit } from '../../scripts/shared/provenance.ts';
 import { ROOT } from '../../src/platform/assets.ts';
 import { isFolder } from '../../src/platform/paths.ts';
-import { currentCommit } from '../shared/provenance.ts';
 
 export interface Build {
   /** Its commit, or its version if the commit is unknown. */

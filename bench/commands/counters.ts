@@ -3,9 +3,9 @@
  * main thread's simulations count too, and the shipped code needs no counters.
  */
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { built } from '../../scripts/shared/built.ts';
 import type { Simulation } from '../../src/kernel/simulation.ts';
 import type { Model } from '../../src/workers/model.ts';
-import { built } from '../shared/built.ts';
 
 /**
  * Runs and trials, loads of a scenario, process steps, trace events, and pages put in caches.

@@ -2,7 +2,7 @@
 import { writeSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
-import { built } from '../shared/built.ts';
+import { built } from '../../scripts/shared/built.ts';
 import { countedWork, startCounting } from './counters.ts';
 
 // The counts must not depend on the host. Each thread repeats loads and pilots.

@@ -1,6 +1,7 @@
 /** `npm run bench -- commands`: times whole commands, paired with an earlier build. */
+
+import { HOST } from '../../scripts/shared/provenance.ts';
 import { formatBytes, significant } from '../../src/kernel/format.ts';
-import { HOST } from '../shared/provenance.ts';
 import { median } from '../speed/timing.ts';
 import { type Build, thisBuild, withBuild } from './builds.ts';
 import { type Benchmark, inWorkspace } from './catalog.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { packView } from '../../src/player/address/view.ts';
 import { writeExports } from '../commands/exports.ts';
-import { nextReply } from '../shared/playing.ts';
+import { nextReply } from '../speed/playing.ts';
 
 /** The sizes of the small and the large input. Quantities below are proportional to the size. */
 export const SIZES = [1, 10] as const;

@@ -1,6 +1,7 @@
 /** `npm run bench -- features`: times each feature through each interface, at two sizes. */
+
+import { currentCommit, HOST } from '../../scripts/shared/provenance.ts';
 import { significant } from '../../src/kernel/format.ts';
-import { currentCommit, HOST } from '../shared/provenance.ts';
 import { FEATURES, type Feature, SCHEDULES, SIZES } from './catalog.ts';
 import { INTERFACES, type Interface, type Timing, timeFeature } from './timing.ts';
 

@@ -2,12 +2,12 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
+import { startBrowser } from '../../scripts/shared/browser.ts';
+import { PGHERD } from '../../scripts/shared/program.ts';
 import { ROOT } from '../../src/platform/assets.ts';
-import { startBrowser } from '../../test/helpers/browser.ts';
-import { PGHERD } from '../../test/helpers/program.ts';
 import { inWorkspace, type Workspace } from '../commands/catalog.ts';
 import { type Measurement, measure } from '../commands/measure.ts';
-import { LOG_REPLIES, serving } from '../shared/playing.ts';
+import { LOG_REPLIES, serving } from '../speed/playing.ts';
 import type { Feature, Visit } from './catalog.ts';
 
 export const INTERFACES = ['command', 'library', 'browser'] as const;

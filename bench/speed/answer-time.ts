@@ -6,10 +6,10 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { refuseDuringRelease } from '../../scripts/shared/measuring.ts';
+import { PostgresMissing, RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { BATCHES, halfWidth, meanOf } from '../../src/measure/statistics/batch-means.ts';
 import type { Precision } from '../../src/measure/statistics/precision.ts';
-import { PostgresMissing, RealPostgres } from '../../test/helpers/real-postgres.ts';
-import { refuseDuringRelease } from '../shared/measuring.ts';
 
 export interface Question {
   readonly script: 'select-only' | 'tpcb-like';

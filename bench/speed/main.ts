@@ -1,10 +1,9 @@
 import { parseArgs } from 'node:util';
-import { UNCACHED } from '../../test/helpers/program.ts';
+import { UNCACHED } from '../../scripts/shared/program.ts';
 import { lowerBudgets } from '../commands/budgets.ts';
 import { benchmarksNamed } from '../commands/catalog.ts';
 import { commandsSection } from '../commands/pairing.ts';
 import { featuresSection, rowsNamed } from '../features/section.ts';
-import { figures } from '../figures/index.ts';
 import { answerTimes } from './answer-time.ts';
 import { buffers } from './buffers/buffers.ts';
 import { poolHits } from './buffers/pool-hits.ts';
@@ -30,9 +29,9 @@ import { type Row, table } from './table.ts';
 
 /**
  * `npm run bench` times the simulator and prints a table; `-- run`, `-- loading` and so on select
- * parts. `-- report` times the parts that matter to users and writes reports/speed.md. `-- figures`
- * checks simulated results against theory. `-- answer-time` races a real server. ../README.md
- * describes `-- commands`, `-- features` and `-- budgets`. The tests time nothing.
+ * parts. `-- report` times the parts that matter to users and writes reports/speed.md.
+ * `-- answer-time` races a real server. ../README.md describes `-- commands`, `-- features` and
+ * `-- budgets`. The tests time nothing.
  */
 const PARTS: Record<string, () => Promise<Row[]>> = {
   processes,
@@ -50,7 +49,7 @@ const PARTS: Record<string, () => Promise<Row[]>> = {
   statements,
 };
 
-const COMMANDS = ['answer-time', 'budgets', 'commands', 'features', 'figures', 'report'];
+const COMMANDS = ['answer-time', 'budgets', 'commands', 'features', 'report'];
 
 // The commands that the benchmarks start inherit this.
 Object.assign(process.env, UNCACHED);
@@ -95,7 +94,6 @@ async function main(): Promise<void> {
     process.stdout.write(race ?? 'answer-time: skipped, as PostgreSQL is not installed\n');
     if (race !== null && values.write && wanted.includes('answer-time')) writeRace(race);
   }
-  if (chosen.includes('figures')) figures();
   if (chosen.includes('report')) process.stdout.write(`${await writeSpeedReport()}\n`);
 }
 

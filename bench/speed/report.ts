@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { today } from '../shared/measuring.ts';
-import { currentCommit, HOST, provenance, VERSION } from '../shared/provenance.ts';
+import { today } from '../../scripts/shared/measuring.ts';
+import { currentCommit, HOST, provenance, VERSION } from '../../scripts/shared/provenance.ts';
 import { withSpeeds } from './headlines.ts';
 import { wholeRuns } from './runs/run.ts';
 import { statements } from './runs/statements.ts';

@@ -19,7 +19,7 @@ export interface Loopback {
 /**
  * Over a Unix socket, a lone client's whole select took 21 us on bare metal, which leaves little
  * beside the CPU time of both ends (github.com/tvondra/postgres-archaeology, oltp). Over TCP it
- * took 9 to 25 us longer (experiments C2 and C2b in bench/fidelity), and 37 to 66 us in all on
+ * took 9 to 25 us longer (experiments C2 and C2b in validation/fidelity), and 37 to 66 us in all on
  * two cloud families (github.com/SpareCores/sc-db-benchmark-tmp, runs 6 and 8).
  *
  * Waking a halted virtual CPU took about 15 us on the reference host (`cores/switch-costs.ts`). A

@@ -1,5 +1,3 @@
-import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 
 /** Most allocations are short-lived, so a large young generation saves garbage collections. */
@@ -11,7 +9,7 @@ const ending = new WeakSet<Worker>();
 let idleDeathHandler: (error: unknown) => void = () => {};
 
 /**
- * Starts a worker thread. A TypeScript entry point, used only in tests, is compiled on load.
+ * Starts a worker thread.
  *
  * A thread that ends other than by `stopThread` always emits `error`, even if it only exits. `name`
  * is the subject of that error's message. If nothing awaits a message from the thread, the error
@@ -22,10 +20,7 @@ let idleDeathHandler: (error: unknown) => void = () => {};
  * miss NODE_OPTIONS, and Node rejects an explicit list that has V8 or process-wide options.
  */
 export function startThread(entry: URL, name = 'a simulation thread'): Worker {
-  const url = JSON.stringify(entry.href);
-  const source = entry.pathname.endsWith('.ts')
-    ? `(await import(${JSON.stringify(compiler().href)})).register(); await import(${url});`
-    : `import ${url};`;
+  const source = `import ${JSON.stringify(entry.href)};`;
   const bootstrap = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
   const worker = new Worker(bootstrap, { resourceLimits });
   worker.on('error', (error) => {
@@ -57,9 +52,4 @@ export function isAlive(worker: Worker): boolean {
  */
 export function onIdleThreadDeath(handler: (error: unknown) => void): void {
   idleDeathHandler = handler;
-}
-
-function compiler(): URL {
-  const resolved = createRequire(import.meta.url).resolve('tsx/esm/api');
-  return pathToFileURL(resolved.replace(/\.cjs$/, '.mjs'));
 }

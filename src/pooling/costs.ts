@@ -23,13 +23,13 @@ export const POLL_COST = 5 * MICROSECOND;
  * The CPU time that a host loses for each message of a busy pooler that shares its cores. The
  * pooler reads many messages after one poll, but forwards them one at a time, so each receiver
  * still wakes up and polls. Calibrated: pgbench took 24 us for a query through a busy PgBouncer,
- * and 12 us without it (experiment V9 in bench/fidelity).
+ * and 12 us without it (experiment V9 in validation/fidelity).
  */
 export const HANDOVER_COST = 6 * MICROSECOND;
 
 /**
  * Accepting, setting up and later closing a socket. Calibrated: a connection with one query, or
- * four messages and two polls, cost PgBouncer 146 us (experiment V9 in bench/fidelity).
+ * four messages and two polls, cost PgBouncer 146 us (experiment V9 in validation/fidelity).
  */
 export const SOCKET_COST = 146 * MICROSECOND - 4 * MESSAGE_COST - 2 * POLL_COST;
 

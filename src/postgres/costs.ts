@@ -7,7 +7,7 @@
  * accounting of backend CPU time. Per transaction with the prepared protocol: select-only 10.3 us,
  * simple-update 44.8, tpcb-like 66.7, BEGIN and END alone 10.7. Statement costs are the
  * differences. Parsing and planning are fitted to the ratios between the protocols on PostgreSQL 15
- * and 18 (`bench/fidelity/protocols`).
+ * and 18 (`validation/fidelity/protocols`).
  *
  * Each step of a process has one fixed cost. `load-costs.ts` adds terms for remote clients, TLS and
  * large tables. The host's cores then add cold caches and apply their speed (`hardware/cores/`).

@@ -13,7 +13,7 @@
  * tenth of that. The interrupts that complete writes are not included.
  *
  * The costs of separated storage cannot be measured from outside. They are fitted to the Aurora and
- * Neon points of `bench/fidelity/cloud/`, and assumed for AlloyDB. A bare TCP
+ * Neon points of `validation/fidelity/cloud/`, and assumed for AlloyDB. A bare TCP
  * request for 8 kB took 19 us on the host above, so most of them is the services' own work.
  */
 import { MICROSECOND, type Nanoseconds } from '../kernel/index.ts';

@@ -1,6 +1,6 @@
 /**
  * Types that follow from the metric catalog and the scenario schema. The source needs only these
- * loose forms. In the package, `bench/build/exact-types.ts` replaces them by the exact ones.
+ * loose forms. In the package, `scripts/build/exact-types.ts` replaces them by the exact ones.
  */
 
 /** The name of a metric. Any name is accepted for a server, a client group and the like. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { countWork, deviations, readBudgets } from '../../bench/commands/budgets.ts';
 import { BENCHMARKS } from '../../bench/commands/catalog.ts';
-import { sampleOf } from '../helpers/sample.ts';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 
 const others = BENCHMARKS.filter(({ isInReadme }) => !isInReadme);
 const SAMPLED = [

@@ -1,11 +1,11 @@
 /** Ordinary statements find their rows on a real server, and the trial names the others. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { problemText } from '../../src/benchmark/diagnoses.ts';
 import { kitOf } from '../../src/benchmark/kit/kit.ts';
 import { runKit } from '../../src/benchmark/run-kit.ts';
 import { plansFor } from '../../src/plans.ts';
 import { formatProblem, loadScenario } from '../../src/run/index.ts';
-import { RealPostgres } from '../helpers/real-postgres.ts';
 
 let server: RealPostgres;
 beforeAll(async () => {

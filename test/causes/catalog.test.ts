@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CAUSE_NAMES } from '../../src/components/causes/names.ts';
-import { PROOFS } from './proofs.ts';
+import { PROOFS } from '../../validation/causes/proofs.ts';
 
 /** These causes need a real application, so no scenario can prove them. */
 const OF_APPLICATIONS = CAUSE_NAMES.filter((name) => name.startsWith('application-'));
@@ -13,7 +13,7 @@ test('every cause has one proof, and every proof a cause', () => {
 
 test('the tests of `serve` name every cause of a real application', () => {
   const text = ['command', 'drill']
-    .map((name) => readFileSync(new URL(`../serve/${name}.rotating.test.ts`, import.meta.url)))
+    .map((name) => readFileSync(new URL(`../serve/${name}.weekly.test.ts`, import.meta.url)))
     .join();
   expect(OF_APPLICATIONS.filter((name) => !text.includes(name))).toEqual([]);
 });

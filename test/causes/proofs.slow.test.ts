@@ -1,5 +1,6 @@
 /** For each cause: the harm occurs, the commands name the cause, and its edit removes the harm. */
 import { assert, expect, test } from 'vitest';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import {
   blockedDelay,
   lateDelays,
@@ -28,9 +29,8 @@ import { findingsOf } from '../../src/studies/failover/findings.ts';
 import { testbedOf } from '../../src/studies/failover/testbed.ts';
 import { diagnoseViolation } from '../../src/testing/causes/diagnose.ts';
 import { scenarioUnderTest } from '../../src/testing/index.ts';
-import { sampleOf } from '../helpers/sample.ts';
-import { BASE } from '../mistakes/catalog.ts';
-import { PROOFS, type Proof } from './proofs.ts';
+import { PROOFS, type Proof } from '../../validation/causes/proofs.ts';
+import { BASE } from '../../validation/mistakes/catalog.ts';
 
 /** An edit must save this share of a phase, so that a shift of the timers does not count. */
 const LEAST_GAIN = 0.1;

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { ROOT } from '../../scripts/shared/source.ts';
 import { bundledScenarios, FIRST_SCENARIOS, scenarioListing } from '../../src/cli/bundled.ts';
 import { runProgram } from '../../src/cli/program.ts';
 import { FAULT_NAMES } from '../../src/components/faults/catalog.ts';
@@ -10,7 +11,6 @@ import { MODELLED } from '../../src/postgres/guc/settings.ts';
 import { hardwareListing } from '../../src/report/reference/hardware.ts';
 import { metricListing } from '../../src/report/reference/metrics.ts';
 import { settingListing } from '../../src/report/reference/settings.ts';
-import { ROOT } from '../helpers/source.ts';
 import { Recorder, stubIo } from './stub.ts';
 
 async function pgherd(words, fields = {}) {

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { PGHERD } from '../../scripts/shared/program.ts';
 import { programFor } from '../../src/cli/program.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
-import { PGHERD } from '../helpers/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-guard-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { PGHERD } from '../helpers/program.ts';
+import { PGHERD } from '../../scripts/shared/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-precision-'));
 afterAll(() => rmSync(folder, { recursive: true }));

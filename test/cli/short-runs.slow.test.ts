@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { PGHERD } from '../../scripts/shared/program.ts';
 import { loadScenario, simulate } from '../../src/index.ts';
-import { PGHERD } from '../helpers/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-short-'));
 afterAll(() => rmSync(folder, { recursive: true }));

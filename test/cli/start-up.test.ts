@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { sourceFiles } from '../helpers/source.ts';
+import { sourceFiles } from '../../scripts/shared/source.ts';
 
 const TEXTS = new Map(sourceFiles('src').map(({ path, uncommented }) => [path, uncommented]));
 const STATIC_IMPORT = /^(?:import|export) (?!type )(?:[^;'=]*? from )?'([^']+)';/gm;

@@ -2,10 +2,14 @@
 import { cpSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import {
+  jsonFields,
+  missingFields,
+  storedResult,
+} from '../../scripts/compatibility/json-fields.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
 import { load } from '../scenario/support.ts';
-import { jsonFields, missingFields, storedResult } from './json-fields.ts';
 
 const RELEASES = ['23b64787', '3895c3f8', '74c2bd89', 'c4b52852', '541b534b'];
 

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { jsonFields, missingFields, SIZE_SHOP } from '../../scripts/compatibility/json-fields.ts';
+import { LISTS, readList } from '../../scripts/compatibility/released.ts';
+import { PGHERD } from '../../scripts/shared/program.ts';
 import { plainStyle, renderSizing } from '../../src/index.ts';
-import { PGHERD } from '../helpers/program.ts';
-import { jsonFields, missingFields, SIZE_SHOP } from './json-fields.ts';
-import { LISTS, readList } from './released.ts';
 
 const FOLDER = fileURLToPath(new URL('v1/d0f6d8b8/', import.meta.url));
 const read = (name) => readFileSync(FOLDER + name, 'utf8');

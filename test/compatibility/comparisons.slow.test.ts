@@ -2,9 +2,9 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 /** The arguments that wrote each stored result. Each has optional parts that the others lack. */
 const COMPARISONS = {

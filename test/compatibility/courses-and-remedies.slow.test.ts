@@ -1,13 +1,13 @@
 /** The course, the answers and the scenarios of 0.8.0 open whole, and keep their meaning. */
 import { cpSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { packCourse } from '../../src/cli/play/course.ts';
 import { simulate } from '../../src/index.ts';
 import { model } from '../../src/workers/simulator-model.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
 import { load } from '../scenario/support.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 const work = new Workspace(planningServer());
 cpSync(new URL('v1/c4b52852/', import.meta.url), work.folder, { recursive: true });

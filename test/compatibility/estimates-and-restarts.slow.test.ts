@@ -2,6 +2,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { ruleOf } from '../../src/components/supervisor/section.ts';
 import { GIB, MIB } from '../../src/hardware/sizes.ts';
 import { loadScenario } from '../../src/index.ts';
@@ -9,7 +10,6 @@ import { MINUTE } from '../../src/kernel/time.ts';
 import { filesBeside } from '../../src/plans.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 const ESTIMATE =
   'compare --designs patroni,citus --load 200/s --data 5GB --estimate --replicas 1 --workers 3 ' +

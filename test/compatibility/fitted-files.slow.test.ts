@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { loadScenario } from '../../src/index.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 const FOLDER = fileURLToPath(new URL('v1/3ffb60ad/', import.meta.url));
 const stored = (name) => parse(readFileSync(FOLDER + name, 'utf8'));

@@ -1,8 +1,8 @@
 /** The sessions that commit cdcb9d29 saved still run, and its results keep their JSON fields. */
 import { cpSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { Workspace } from '../import/harness.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 const BRIEFLY = '--moments 1 --no-remedies';
 

@@ -4,8 +4,8 @@ import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { PGHERD } from '../helpers/program.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
+import { PGHERD } from '../../scripts/shared/program.ts';
 
 const DRILL = 'drill ledger.yaml --failure partition:node1 --moments 1 --rpo 0 --save .';
 

@@ -1,10 +1,10 @@
 /** Programs keep working: every released name still exists, unless it is listed as removed. */
 import { expect, test } from 'vitest';
+import { LISTS, readList, withRelease } from '../../scripts/compatibility/released.ts';
+import { surfaceOf } from '../../scripts/compatibility/surface.ts';
+import { ROOT } from '../../scripts/shared/source.ts';
 import { loadScenario } from '../../src/index.ts';
-import { ROOT } from '../helpers/source.ts';
-import { LISTS, readList, withRelease } from './released.ts';
 import { REMOVED_NAMES } from './removed.ts';
-import { surfaceOf } from './surface.ts';
 
 const current = await surfaceOf(ROOT);
 const released = readList(LISTS.names);

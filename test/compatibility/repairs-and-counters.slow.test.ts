@@ -2,11 +2,11 @@
 import { cpSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { MINUTE } from '../../src/kernel/time.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
 import { load } from '../scenario/support.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 const work = new Workspace(planningServer());
 cpSync(new URL('v1/74c2bd89/', import.meta.url), work.folder, { recursive: true });

@@ -3,10 +3,10 @@ import { cpSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { loadScenario } from '../../src/index.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 const DRILL = 'drill lone.yaml --moments 1 --rto 1min --rpo 0 --availability 99% --save .';
 const COMPARE =

@@ -1,10 +1,7 @@
 /** The names in the bundled scenarios of every release still exist, unless listed as removed. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { bundledScenarios } from '../../src/cli/bundled.ts';
-import { BUNDLED } from '../helpers/in-process.ts';
-import { LISTS, readList } from './released.ts';
-import { REMOVED_PARTS, RENAMED_SCENARIOS } from './removed.ts';
+import { LISTS, readList } from '../../scripts/compatibility/released.ts';
 import {
   checksumOf,
   missingNames,
@@ -12,7 +9,10 @@ import {
   type ReleasedScenarios,
   releasedByRun,
   withScenario,
-} from './scenario-names.ts';
+} from '../../scripts/compatibility/scenario-names.ts';
+import { bundledScenarios } from '../../src/cli/bundled.ts';
+import { BUNDLED } from '../helpers/in-process.ts';
+import { REMOVED_PARTS, RENAMED_SCENARIOS } from './removed.ts';
 
 const read = (file: string): string => readFileSync(new URL(file, import.meta.url), 'utf8');
 const files = bundledScenarios(BUNDLED);

@@ -1,8 +1,12 @@
 /** `pgherd/serve` keeps the options, members, variables and result that it had in 0.7.0. */
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
+import {
+  jsonFields,
+  missingFields,
+  storedResult,
+} from '../../scripts/compatibility/json-fields.ts';
 import { serve } from '../../src/serve/index.ts';
-import { jsonFields, missingFields, storedResult } from './json-fields.ts';
 
 const RELEASE = 'e31e4a3a';
 const SCENARIO = fileURLToPath(new URL(`v1/${RELEASE}/served.yaml`, import.meta.url));

@@ -2,12 +2,16 @@
 import { cpSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import {
+  jsonFields,
+  missingFields,
+  storedResult,
+} from '../../scripts/compatibility/json-fields.ts';
 import { MINUTE, SECOND } from '../../src/kernel/time.ts';
 import { leftOutWarnings } from '../../src/scenario/unread.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
 import { load } from '../scenario/support.ts';
-import { jsonFields, missingFields, storedResult } from './json-fields.ts';
 
 const ESTIMATE = 'compare --load 20/s --data 1GB --estimate';
 

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
+import { PGHERD } from '../../scripts/shared/program.ts';
 import { loadScenario, renderJson, simulate, summarize } from '../../src/index.ts';
 import { plansFor } from '../../src/plans.ts';
-import { PGHERD } from '../helpers/program.ts';
 
 const FOLDER = fileURLToPath(new URL('v1/', import.meta.url));
 const read = (name) => readFileSync(FOLDER + name, 'utf8');

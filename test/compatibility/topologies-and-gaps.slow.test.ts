@@ -1,11 +1,11 @@
 /** The topologies, gaps, accepted risks and sessions that 541b534b wrote keep their meaning. */
 import { cpSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { MILLISECOND } from '../../src/kernel/time.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Workspace } from '../import/harness.ts';
 import { load } from '../scenario/support.ts';
-import { jsonFields, missingFields } from './json-fields.ts';
 
 const work = new Workspace(planningServer());
 cpSync(new URL('v1/541b534b/', import.meta.url), work.folder, { recursive: true });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { differences } from './differences.ts';
+import { differences } from '../../scripts/digests/differences.ts';
 
 test('a run differs if its digest does, or if one build lacks it', () => {
   const [a, b] = ['a', 'b'].map((digest) => ({ digest, isCut: false }));

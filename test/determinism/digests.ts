@@ -9,9 +9,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
+import { DIST } from '../../scripts/shared/program.ts';
 import type { World } from '../../src/run/build/world.ts';
 import type { Run } from '../../src/run/index.ts';
-import { DIST } from '../helpers/program.ts';
 import { disturb } from './disturb.ts';
 
 const compiled = (module: string) => import(new URL(module, DIST).href);

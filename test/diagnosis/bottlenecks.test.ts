@@ -1,10 +1,10 @@
 /** Every bottleneck of the model has a row in the planted-cause test. */
 import { expect, test } from 'vitest';
+import { BOTTLENECK_ROWS } from '../../scripts/diagnoses/bottleneck-rows.ts';
+import { FAILURE_ROWS } from '../../scripts/diagnoses/failure-rows.ts';
 import { RESOURCE_KINDS } from '../../src/measure/utilization/resources.ts';
 import { LIMIT_STEPS, STEP_OF_EVENT } from '../../src/measure/waits/steps.ts';
 import { WAIT_EVENTS } from '../../src/postgres/waits.ts';
-import { BOTTLENECK_ROWS } from './bottleneck-rows.ts';
-import { FAILURE_ROWS } from './failure-rows.ts';
 
 const hasRow = (kind: string | undefined) => BOTTLENECK_ROWS.some(({ step }) => step === kind);
 

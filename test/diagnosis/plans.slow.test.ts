@@ -1,11 +1,11 @@
 /** What the first diagnosis says about the plans of statements that Postgres has planned. */
 import { expect, test } from 'vitest';
+import { plansFor } from '../../scripts/diagnoses/plant.ts';
 import { sentenceOf } from '../../src/measure/diagnosis.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { type PlanningServer, startPglite } from '../../src/sql/planner/pglite.ts';
 import { load } from '../scenario/support.ts';
-import { plansFor } from './plant.ts';
 
 let postgres: Promise<PlanningServer> | undefined;
 

@@ -3,7 +3,7 @@ import { assert, expect, test } from 'vitest';
 import { sentenceOf } from '../../src/measure/diagnosis.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
-import { BASE } from '../mistakes/catalog.ts';
+import { BASE } from '../../validation/mistakes/catalog.ts';
 
 function diagnose(...set: string[]): string {
   const common = ['duration=60s', 'invariants=[]', 'patroni={}', 'etcd.members=[a, b, c]'];

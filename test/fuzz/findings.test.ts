@@ -1,9 +1,9 @@
 /** Shrunken scenarios in which the fuzzer found a defect. */
 import { expect, it } from 'vitest';
+import { defectsOf, resultOf } from '../../scripts/fuzz/check-case.ts';
 import { SECOND } from '../../src/kernel/index.ts';
 import { buildWorld } from '../../src/run/build/world.ts';
 import { load } from '../scenario/support.ts';
-import { defectsOf, resultOf } from './check-case.ts';
 
 it('an RDS reader that stops during its promotion does not write the old timeline', () => {
   const { runs } = load(`

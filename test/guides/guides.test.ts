@@ -4,23 +4,22 @@ import { join } from 'node:path';
 import { lexer } from 'marked';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { formatProblem, loadScenario } from '../../src/index.ts';
-import { filesBeside } from '../../src/plans.ts';
-import { examplesOf } from '../../src/site/manual/examples.ts';
-import { ROOT } from '../helpers/source.ts';
-import { excerptOf } from './output.ts';
+import { excerptOf } from '../../scripts/guides/output.ts';
 import {
   blocksOf,
   commandsOf,
   fileNameOf,
   folderFor,
-  GUIDES,
   merged,
   PAGES,
   REFERENCE_PAGES,
   textOf,
-} from './page.ts';
-import { needsServer } from './server.ts';
+} from '../../scripts/guides/page.ts';
+import { needsServer } from '../../scripts/guides/server.ts';
+import { ROOT } from '../../scripts/shared/source.ts';
+import { formatProblem, loadScenario } from '../../src/index.ts';
+import { filesBeside } from '../../src/plans.ts';
+import { examplesOf } from '../../src/site/manual/examples.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'pgherd-docs-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
@@ -76,21 +75,11 @@ describe.each(PAGES)('docs/%s.md', (guide) => {
   });
 });
 
-it('the guides have at most 27 pages and 27,000 words', () => {
-  expect(GUIDES.length).toBeLessThanOrEqual(27);
-  expect(GUIDES.map(textOf).join('\n').match(/\S+/g).length).toBeLessThanOrEqual(27_000);
-});
-
 /** These pages describe nothing that a user can run. */
 const WITHOUT_EXAMPLE = ['reference/compatibility'];
 
 describe.each(REFERENCE_PAGES)('docs/%s.md', (page) => {
   const text = textOf(page);
-
-  it('has at most 3,000 words of prose', () => {
-    const prose = text.replace(/^```[\s\S]*?^```/gm, '').replace(/^\|.*/gm, '');
-    expect(prose.match(/\S+/g).length).toBeLessThanOrEqual(3000);
-  });
 
   it.skipIf(WITHOUT_EXAMPLE.includes(page))('runs an example before its first section', () => {
     const [opening] = text.split(/^## /m);

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { pathsUnder, ROOT } from '../../scripts/shared/source.ts';
 import { programFor, runProgram } from '../../src/cli/program.ts';
 import { stubIo } from '../cli/stub.ts';
-import { pathsUnder, ROOT } from '../helpers/source.ts';
 
 /** Each pattern is matched against a command without its comment and its quoted text. */
 const UNQUOTED: Readonly<Record<string, RegExp>> = {
@@ -85,6 +85,6 @@ test("the package's scripts need no more than cmd.exe", () => {
   const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const commands = Object.values<string>(scripts).flatMap((script) => script.split(' && '));
   const isPortable = (command: string) =>
-    /^(?:biome|node|npm|tsc|tsx|vitest) [\w ./=:-]+$/.test(command);
+    /^(?:biome|node|npm|tsc|vitest) [\w ./=:-]+$/.test(command);
   expect(commands.filter((command) => !isPortable(command))).toEqual([]);
 });

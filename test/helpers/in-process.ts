@@ -1,11 +1,11 @@
 /** Runs `pgherd` with the real model, in this process and without threads. */
 import { join } from 'node:path';
+import { ROOT } from '../../scripts/shared/source.ts';
 import type { Io } from '../../src/cli/io.ts';
 import { runProgram } from '../../src/cli/program.ts';
 import type { Model } from '../../src/workers/model.ts';
 import { model } from '../../src/workers/simulator-model.ts';
 import { type Executor, endsAll, perform, type TaskOutcome } from '../../src/workers/tasks.ts';
-import { ROOT } from './source.ts';
 
 export const BUNDLED = join(ROOT, 'scenarios');
 

@@ -1,5 +1,5 @@
 /** The import rules that `src/README.md` states. Each function returns one message per breach. */
-import { importsOf, type SourceFile } from './source.ts';
+import { importsOf, type SourceFile } from '../../scripts/shared/source.ts';
 
 /** The folders of `src`, lowest first. A folder imports only from those before it. */
 export const LAYERS = [

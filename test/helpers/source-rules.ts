@@ -1,5 +1,5 @@
+import { lineOf, type SourceFile } from '../../scripts/shared/source.ts';
 import { folderOf, upTo } from './layers.ts';
-import { lineOf, type SourceFile } from './source.ts';
 
 /** The folders that compute a run, which must give the same bits on every host and in a browser. */
 export const DETERMINISTIC_FOLDERS = upTo('run').filter(

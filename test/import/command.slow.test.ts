@@ -2,8 +2,8 @@ import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { freePort } from '../../scripts/shared/real-postgres.ts';
 import { readAllSources } from '../../src/cli/import/folder.ts';
-import { freePort } from '../helpers/real-postgres.ts';
 import { importTexts, Workspace } from './harness.ts';
 
 const work = new Workspace();

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { intervalsOf } from '../../src/import/live/watch.ts';
 import { ambiguousGroups } from '../../src/import/statements/ambiguity.ts';
 import { type Evidence, groupStatements } from '../../src/import/statements/grouping.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 
 /** Upper-case names write. Returns the transactions as `count: members`, with `*` for repeats. */
 function grouped(calls: Record<string, number>, evidence: Partial<Evidence>): string[] {

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import type { ImportRequest } from '../../src/import/import.ts';
 import { lockWaitsOf } from '../../src/import/live/watch.ts';
 import { withFewerCommits } from '../../src/import/statements/guess/fewer-commits.ts';
@@ -11,7 +12,6 @@ import { excessOf } from '../../src/import/statements/guess/trial-conflicts.ts';
 import { statementOf } from '../../src/import/statements/placeholder.ts';
 import { outlineOf } from '../../src/import/table-outline.ts';
 import { loadParser } from '../../src/sql/parse/parser.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 import { importTexts } from './harness.ts';
 
 beforeAll(loadParser);

@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { lawSeed } from '../helpers/seeds.ts';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { load } from '../scenario/support.ts';
 import { importTexts } from './harness.ts';
 

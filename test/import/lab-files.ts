@@ -1,9 +1,9 @@
 /** Draws clusters, and lays out the files that the lab writes for them as a user's folder might. */
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
-import { planOf } from '../../bench/rehearse/plan/plan.ts';
-import { runOf } from '../../bench/rehearse/rehearsal.ts';
 import type { Random } from '../../src/kernel/index.ts';
+import { planOf } from '../../validation/rehearse/plan/plan.ts';
+import { runOf } from '../../validation/rehearse/rehearsal.ts';
 
 export type Files = Record<string, string>;
 

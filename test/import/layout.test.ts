@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { withValues } from '../../src/import/render.ts';
 import { brokenSql, layOutScript } from '../../src/import/statements/layout.ts';
 import { loadParser, parseSql } from '../../src/sql/parse/parser.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 import { importTexts } from './harness.ts';
 
 beforeAll(loadParser);

@@ -2,9 +2,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { readAllSources } from '../../src/cli/import/folder.ts';
 import { refusalText } from '../../src/cli/import/refusal.ts';
-import { RealPostgres } from '../helpers/real-postgres.ts';
 import { importTexts, Workspace } from './harness.ts';
 
 const work = new Workspace();

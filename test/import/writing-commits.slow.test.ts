@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { committedIds } from '../../src/import/live/transaction-ids.ts';
-import { RealPostgres } from '../helpers/real-postgres.ts';
 import { importTexts } from './harness.ts';
 import { withLoadInPause } from './paused-load.ts';
 

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { Lag } from '../../src/measure/metrics/replication/lag.ts';
 import { TimedPositions } from '../../src/measure/metrics/replication/timed-positions.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 import { metric, play } from '../published/run.ts';
 import { play as playStage } from './stage.ts';
 

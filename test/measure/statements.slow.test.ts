@@ -1,8 +1,8 @@
 /** Checks the statements, marks and series of a run against metrics that are counted separately. */
 import { describe, expect, it } from 'vitest';
+import { resultOf } from '../../scripts/fuzz/check-case.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import type { SeriesPoints } from '../../src/measure/series/series.ts';
-import { resultOf } from '../fuzz/check-case.ts';
 
 const sum = (values: readonly (number | null)[]) =>
   values.reduce<number>((total, value) => total + (value ?? 0), 0);

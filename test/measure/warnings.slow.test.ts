@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { lineOf, ROOT, sourceFiles } from '../../scripts/shared/source.ts';
 import {
   findCapacity,
   loadScenario,
@@ -9,7 +10,6 @@ import {
   simulate,
 } from '../../src/index.ts';
 import { warningFields } from '../../src/measure/warnings.ts';
-import { lineOf, ROOT, sourceFiles } from '../helpers/source.ts';
 import { failover } from '../report/fixtures.ts';
 
 const scenario = (more = '') => `
@@ -105,7 +105,7 @@ describe('no code branches on the wording of a message', () => {
     'src/postgres/rows/budget.ts', // JavaScript engines and Postgres
     'src/import/log/', // Postgres
     'src/serve/real/installation.ts', // the log of a Postgres that did not start
-    'bench/fidelity/capacity/replay.ts', // Postgres
+    'validation/fidelity/capacity/replay.ts', // Postgres
     'src/benchmark/errors/wording.ts', // pgbench, which prints no SQLSTATE
     'src/scenario/schema/issues.ts', // zod
     'src/cli/exports.ts', // V8
@@ -122,7 +122,7 @@ describe('no code branches on the wording of a message', () => {
   });
 
   test('in src and bench', () => {
-    const found = sourceFiles('src', 'bench')
+    const found = sourceFiles('src', 'bench', 'scripts', 'validation')
       .filter(({ path }) => !FOREIGN.some((each) => path.startsWith(each)))
       .flatMap(({ path, text }) =>
         [...text.matchAll(BRANCH)].map(({ index }) => `${path}:${lineOf(text, index)}`),

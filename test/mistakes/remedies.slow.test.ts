@@ -1,9 +1,9 @@
 /** The diagnosis of a known mistake proposes to change the setting that was planted. */
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import { diagnoseViolation } from '../../src/testing/causes/diagnose.ts';
 import { scenarioUnderTest } from '../../src/testing/index.ts';
-import { sampleOf } from '../helpers/sample.ts';
-import { BASE, MISTAKES, type Mistake } from './catalog.ts';
+import { BASE, MISTAKES, type Mistake } from '../../validation/mistakes/catalog.ts';
 
 /** The setting that the remedy of each mistake must name. */
 const SETTINGS = {

@@ -1,7 +1,7 @@
 /** A mistake behind its switch behaves like the source with that mistake written into it. */
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
-import { mistakesOf, shuffled, withSwitches } from './mistakes.ts';
+import { mistakesOf, shuffled, withSwitches } from '../../scripts/mutants/mistakes.ts';
 
 const SOURCE = `type Sign = -1 | 1;
 function f(a: number, b: number) {

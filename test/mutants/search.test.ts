@@ -1,9 +1,9 @@
 /** The search, against suites whose catches are known. */
 import { describe, expect, test } from 'vitest';
-import { Watch } from './copy.ts';
-import { isCountedFailure, isCountedFile } from './counted.ts';
-import { reportOf } from './report.ts';
-import { noProgress, Search } from './search.ts';
+import { Watch } from '../../scripts/mutants/copy.ts';
+import { isCountedFailure, isCountedFile } from '../../scripts/mutants/counted.ts';
+import { reportOf } from '../../scripts/mutants/report.ts';
+import { noProgress, Search } from '../../scripts/mutants/search.ts';
 
 const FILES = Array.from({ length: 60 }, (_, i) => `file${i}`);
 const IDS = [...'abcdefgh'];
@@ -90,7 +90,7 @@ test('a file that does not end has hung or died, and no later file passes', () =
 });
 
 test('digests, snapshots and recorded output catch nothing', () => {
-  const files = ['bench/budgets.slow', 'guides/guides', 'tidy.slow', 'bench/accuracy.slow'];
+  const files = ['bench/budgets.slow', 'guides/guides', 'tidy.slow', 'validation/accuracy.slow'];
   expect(files.filter((name) => isCountedFile(`test/${name}.test.ts`))).toEqual([files[3]]);
   expect(isCountedFailure('a commit', 'Snapshot `a commit 1` mismatched')).toBe(false);
   expect(isCountedFailure('a run', "expected '0123456789abcdef' to be 'x'")).toBe(false);

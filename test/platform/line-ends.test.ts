@@ -3,10 +3,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { ROOT } from '../../scripts/shared/source.ts';
 import { scenarioListing } from '../../src/cli/bundled.ts';
 import { readRegularFile } from '../../src/platform/text-file.ts';
 import { readPlans, SHIPPED } from '../../src/sql/planner/cache.ts';
-import { ROOT } from '../helpers/source.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-crlf-'));
 afterAll(() => rmSync(folder, { recursive: true }));

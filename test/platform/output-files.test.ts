@@ -13,11 +13,11 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { ROOT } from '../../scripts/shared/source.ts';
 import { rewriteInput, writeAll, writeReports } from '../../src/platform/output-files.ts';
 import { resetReadFiles } from '../../src/platform/read-files.ts';
 import { isReport } from '../../src/platform/report-formats.ts';
 import { readRegularFile } from '../../src/platform/text-file.ts';
-import { ROOT } from '../helpers/source.ts';
 
 const REPORT = '{\n  "pgherd": "0.8.0",\n  "scenario": "a"\n}\n';
 

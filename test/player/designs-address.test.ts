@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { ignoredParameters, readAddress, writeAddress } from '../../src/player/designs/address.ts';
 import { designForm } from '../../src/player/designs/form.ts';
 import { INPUTS } from '../../src/studies/designs/question.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 
 const { initial } = designForm([]);
 

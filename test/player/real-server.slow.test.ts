@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { COURSE } from '../helpers/course.ts';
-import { RealPostgres } from '../helpers/real-postgres.ts';
 import { bundled, packed, play, questionOf } from './play.ts';
 
 let server: RealPostgres;

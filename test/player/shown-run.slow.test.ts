@@ -1,13 +1,13 @@
 /** The headings, SQL and figures on the screen belong to the run that is shown. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import { packSource } from '../../src/cli/play/lesson-file.ts';
 import { scriptsOf } from '../../src/player/lessons/scripts.ts';
 import { type Change, describeRun } from '../../src/player/page/changes.ts';
 import { prepareRun } from '../../src/player/prepare.ts';
 import { COURSE } from '../helpers/course.ts';
-import { RealPostgres } from '../helpers/real-postgres.ts';
-import { sampleOf } from '../helpers/sample.ts';
 import { bundled, packed, play, questionOf } from './play.ts';
 
 let server: RealPostgres;

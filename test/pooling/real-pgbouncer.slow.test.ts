@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { resultOf } from '../../scripts/fuzz/check-case.ts';
+import { PGBOUNCER, pgbouncerVersion, RealPgbouncer } from '../../scripts/shared/real-pgbouncer.ts';
+import { freePort, RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { SECOND } from '../../src/kernel/index.ts';
 import { pgbouncerErrors } from '../../src/pooling/errors.ts';
 import { worldAt } from '../../src/run/world-at.ts';
-import { resultOf } from '../fuzz/check-case.ts';
-import { PGBOUNCER, pgbouncerVersion, RealPgbouncer } from '../helpers/real-pgbouncer.ts';
-import { freePort, RealPostgres } from '../helpers/real-postgres.ts';
 import { load } from '../scenario/support.ts';
 
 const ONE_SERVER = { pool_mode: 'transaction', default_pool_size: 1 };

@@ -3,8 +3,8 @@
  * are those of Adya's thesis (1999) and of Bailis et al., "Highly Available Transactions" (2013).
  */
 import { describe, expect, test } from 'vitest';
-import { LEVELS } from '../../bench/interleavings/choices.ts';
-import { simulateScript } from '../../bench/interleavings/transcripts/replay.ts';
+import { LEVELS } from '../../validation/interleavings/choices.ts';
+import { simulateScript } from '../../validation/interleavings/transcripts/replay.ts';
 
 const OVERWRITTEN = '40001 could not serialize access due to concurrent update';
 const CYCLE = '40001 could not serialize access due to read/write dependencies among transactions';

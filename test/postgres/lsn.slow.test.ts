@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { advance, FIRST_LSN, formatLsn } from '../../src/postgres/lsn.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 
 /** One byte after the other: a header where a page begins, then data. */

@@ -1,10 +1,10 @@
 /**
- * Compares a simulated value with a published one. `npm run published` collects the comparisons in
+ * Compares a simulated value with a published one. `npm run validate:published` collects the comparisons in
  * reports/published.md, so the table shows exactly what the tests assert.
  */
 import { appendFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { type PublishedRow, ROWS_VARIABLE } from '../../bench/published/table.ts';
+import { type PublishedRow, ROWS_VARIABLE } from '../../validation/published/table.ts';
 
 export interface Tolerance {
   readonly text: string;

@@ -1,6 +1,6 @@
 /** The diagram of a design review against the running design, and against the rest of the page. */
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { DESIGNS } from '../../src/components/wiring/catalog.ts';
 import { SECOND } from '../../src/kernel/time.ts';
 import { diagramOf } from '../../src/report/designs/diagram.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { lessonMarkup } from '../../src/report/html/lesson.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 
 const rendered = (markdown) => lessonMarkup(markdown).text;
 

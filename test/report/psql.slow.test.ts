@@ -1,7 +1,7 @@
 /** Compares the transcript's tables and carets with those of the real psql. */
 import { afterAll, expect, it } from 'vitest';
+import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { formatMessage, formatTable } from '../../src/report/transcript/psql.ts';
-import { RealPostgres } from '../helpers/real-postgres.ts';
 
 const server = await RealPostgres.start();
 afterAll(() => server.stop());

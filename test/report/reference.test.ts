@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { indexEntry, storedPages } from '../../bench/reference/folder.ts';
-import { prose, table } from '../../bench/reference/markdown.ts';
-import { referencePages } from '../../bench/reference/pages.ts';
+import { indexEntry, storedPages } from '../../scripts/reference/folder.ts';
+import { prose, table } from '../../scripts/reference/markdown.ts';
+import { referencePages } from '../../scripts/reference/pages.ts';
 import { SETTING_DESCRIPTIONS } from '../../src/postgres/guc/setting-descriptions.ts';
 import { scenarioKeys } from '../../src/report/reference/scenario-keys.ts';
 import { scenarioJsonSchema } from '../../src/run/json-schema.ts';

@@ -1,8 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import {
+  importsOf,
+  type SourceFile,
+  sourceFile,
+  sourceFiles,
+} from '../../scripts/shared/source.ts';
 import { COMPONENTS } from '../../src/components/catalog.ts';
 import { clientTargets, endpointsUsed, namesIn, OFFERS } from '../../src/components/endpoints.ts';
 import { refusalsOf } from '../../src/run/build/refusals.ts';
-import { importsOf, type SourceFile, sourceFile, sourceFiles } from '../helpers/source.ts';
 import { load } from './support.ts';
 
 const FOLDER = 'src/components/';
@@ -28,7 +33,7 @@ const SHARED = [
   ...['storage/catalog.ts', 'storage/kind.ts', 'faults/catalog.ts', 'faults/definition.ts'],
 ].map((name) => FOLDER + name);
 /** An importer reads one tool's configuration, so it may use that tool's schema. */
-const FILES = sourceFiles('src', 'bench/reference').filter(
+const FILES = sourceFiles('src', 'scripts/reference').filter(
   ({ path }) => !path.startsWith('src/import/'),
 );
 

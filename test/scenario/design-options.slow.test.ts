@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { DESIGNS } from '../../src/components/wiring/catalog.ts';
 import { loadScenario, simulate } from '../../src/index.ts';
 import { designStarter } from '../../src/report/designs/scenario-text.ts';
-import { lawSeed } from '../helpers/seeds.ts';
 
 const WORKLOAD = 'workload: {pgbench: {scale: 1}, clients: {app: {rate: 5/s}}}';
 const WRITTEN = `

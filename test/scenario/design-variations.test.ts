@@ -1,6 +1,6 @@
 /** The names of varied designs, their wiring and their shipped failures. Nothing is run. */
 import { describe, expect, test } from 'vitest';
-import { referenceRun } from '../../bench/profiles/failures.ts';
+import { referenceRun } from '../../scripts/profiles/failures.ts';
 import {
   DESIGNS,
   parseDesign,

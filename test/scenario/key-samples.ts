@@ -291,7 +291,7 @@ const BESIDE_RUNS = new RegExp(
     'hunt|drill|measured|steps|sessions)\\b',
 );
 
-/** Whether the model is meant to read a key, which `key-reads.rotating.test.ts` then checks. */
+/** Whether the model is meant to read a key, which `key-reads.weekly.test.ts` then checks. */
 export function isForModel({ path, isIgnored }: ScenarioKey): boolean {
   return !isIgnored && !BESIDE_RUNS.test(path);
 }

@@ -1,8 +1,8 @@
 /** Renaming servers, zones or groups changes no default. The oracle is the scenario before it. */
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { choicesOf, drawCase } from '../fuzz/draw-case.ts';
-import { lawSeeds } from '../helpers/seeds.ts';
+import { choicesOf, drawCase } from '../../scripts/fuzz/draw-case.ts';
+import { lawSeeds } from '../../scripts/shared/seeds.ts';
 import { load } from './support.ts';
 
 /** This seed draws sidecars for client groups in two zones, and names the groups by numbers. */

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import { runTimes } from '../../src/cli/bundled.ts';
 import { hashOf, readRecord } from '../../src/cli/claims/record.ts';
 import { MILLISECOND } from '../../src/kernel/index.ts';
@@ -14,11 +15,10 @@ import { type SimulateOptions, simulateAlone } from '../../src/run/simulate.ts';
 import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { digestOf } from '../determinism/support.ts';
 import { COURSE } from '../helpers/course.ts';
-import { sampleOf } from '../helpers/sample.ts';
 import { NEEDED_WARNINGS } from './needed-warnings.ts';
 
 const FOLDER = fileURLToPath(new URL('../../scenarios/', import.meta.url));
-/** Only `npm run scenarios` runs sweep points at full length. */
+/** Only `npm run generate:scenarios` runs sweep points at full length. */
 const CUT = 300 * MILLISECOND;
 
 interface Bundled {
@@ -63,7 +63,7 @@ function expectRecorded(run: Run, hash: string, claims: RunResult['claims']): vo
   if (entry === undefined) return;
   const recorded = entry.claims.filter(({ variant }) => variant === run.variant);
   const verdictOf = ({ id, verdict }: { id: string; verdict: string }) => `${id} ${verdict}`;
-  const advice = `a recorded verdict is stale; run \`npm run scenarios -- ${entry.name}\``;
+  const advice = `a recorded verdict is stale; run \`npm run generate:scenarios -- ${entry.name}\``;
   expect(recorded.map(verdictOf), advice).toEqual(claims.map(verdictOf));
 }
 

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { PGHERD } from '../helpers/program.ts';
+import { PGHERD } from '../../scripts/shared/program.ts';
 
 /** Returns the command of an application in this folder. */
 export const program = (file) => [process.execPath, fileURLToPath(new URL(file, import.meta.url))];

@@ -4,9 +4,13 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, test } from 'vitest';
+import {
+  jsonFields,
+  missingFields,
+  storedResult,
+} from '../../scripts/compatibility/json-fields.ts';
+import { ROOT } from '../../scripts/shared/source.ts';
 import { serve } from '../../src/serve/index.ts';
-import { jsonFields, missingFields, storedResult } from '../compatibility/json-fields.ts';
-import { ROOT } from '../helpers/source.ts';
 import { query, until } from './clients.ts';
 import { start } from './command.ts';
 import { drillShop, folderFor } from './drilled.ts';

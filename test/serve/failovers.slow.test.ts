@@ -1,8 +1,8 @@
 /** Each kind of cluster fails over on real servers, and the report agrees with the rows. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, test } from 'vitest';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import { serve } from '../../src/serve/index.ts';
-import { sampleOf } from '../helpers/sample.ts';
 import { query, until, Writer } from './clients.ts';
 
 const QUICK = ['patroni.ttl=20', 'patroni.loop_wait=2', 'patroni.retry_timeout=3'];

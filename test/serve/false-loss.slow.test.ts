@@ -1,12 +1,12 @@
 /** A synchronous cluster loses nothing, however late the real servers are. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, test } from 'vitest';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import { Random } from '../../src/kernel/index.ts';
 import { Cluster } from '../../src/serve/cluster.ts';
 import { readFault } from '../../src/serve/given-faults.ts';
 import { loadSubject } from '../../src/serve/subject.ts';
 import { MOST_HELD_BYTES } from '../../src/serve/twins/wal-link.ts';
-import { sampleOf } from '../helpers/sample.ts';
 import { query, until, Writer } from './clients.ts';
 
 const QUICK = ['patroni.ttl=20', 'patroni.loop_wait=2', 'patroni.retry_timeout=3'];

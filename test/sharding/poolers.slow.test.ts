@@ -1,8 +1,8 @@
 /** Poolers, names and pools in front of shards, of their router and of a Citus coordinator. */
 import { describe, expect, it } from 'vitest';
+import { resultOf } from '../../scripts/fuzz/check-case.ts';
 import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { loadScenario } from '../../src/run/load.ts';
-import { resultOf } from '../fuzz/check-case.ts';
 
 const SHARDS = { by: 'hash', key: 'aid', servers: ['a', 'b'] };
 

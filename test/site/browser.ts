@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
-import { loadSections, writeSite } from '../../bench/build/site.ts';
+import { loadSections, writeSite } from '../../scripts/build/site.ts';
+import { startBrowser } from '../../scripts/shared/browser.ts';
 import type { Section } from '../../src/site/section.ts';
-import { startBrowser } from '../helpers/browser.ts';
 
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 844 } };

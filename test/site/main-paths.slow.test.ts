@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { PGHERD } from '../../scripts/shared/program.ts';
+import { serveSite } from '../../scripts/shared/site-server.ts';
 import { compareSection } from '../../src/site/compare/section.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
-import { PGHERD } from '../helpers/program.ts';
 import { SITE, useSite } from './browser.ts';
-import { serveSite } from './serve.ts';
 
 const DESIGN = 'rds-multi-az';
 /** The build answers the form's first question, so the site gets a small one. */

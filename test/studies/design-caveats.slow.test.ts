@@ -1,6 +1,6 @@
 /** Checks that a review states its assumptions, and rejects no design by one. */
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { answerText } from '../../src/report/designs/answer.ts';
 import { reviewNote, reviewRows } from '../../src/report/designs/review.ts';
 import { compareDesigns } from '../../src/studies/designs/compare.ts';

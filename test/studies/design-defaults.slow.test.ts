@@ -1,6 +1,6 @@
 /** The backups, the drives, the tariff and the limits of growth that a comparison states. */
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { compareDesigns } from '../../src/index.ts';
 import { listCostNotes } from '../../src/report/designs/cost-notes.ts';
 

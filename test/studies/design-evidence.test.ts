@@ -1,6 +1,6 @@
 /** Which runs and estimates decide the verdicts of a design review. */
 import { expect, test } from 'vitest';
-import { applicationRun } from '../../bench/profiles/agreement.ts';
+import { applicationRun } from '../../scripts/profiles/agreement.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
 import { healthyState } from '../../src/studies/designs/choice/surviving-run.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';

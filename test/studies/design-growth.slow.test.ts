@@ -1,7 +1,7 @@
 /** A comparison that allows for growth agrees with one on tables that have already grown. */
 import { afterAll, expect, test } from 'vitest';
+import { load, removePlans } from '../../scripts/shared/ladder-harness.ts';
 import { compareDesigns } from '../../src/index.ts';
-import { load, removePlans } from './ladder-harness.ts';
 
 afterAll(removePlans);
 

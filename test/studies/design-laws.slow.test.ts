@@ -1,7 +1,7 @@
 /** `EXHAUSTIVE=1` checks 500 questions, and `PGHERD_TEST_SEED` draws new ones. */
 import { expect, test } from 'vitest';
-import { sampleOf } from '../helpers/sample.ts';
-import { lawSeeds } from '../helpers/seeds.ts';
+import { lawSeeds } from '../../scripts/shared/seeds.ts';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import { checkDesignLaw, DESIGN_LAWS } from './design-laws.ts';
 
 const SEEDS = lawSeeds(500).map((seed) => 1000 + seed);

@@ -1,5 +1,5 @@
 /** Asks a question of `pgherd compare` in the words of its options. */
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { compareDesigns } from '../../src/index.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { partsOf } from '../../src/studies/designs/entries.ts';

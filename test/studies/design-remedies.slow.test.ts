@@ -1,6 +1,6 @@
 /** A comparison remedies what an operator would, and passes nothing that a run has failed. */
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { machineOf } from '../../src/scenario/server-machine.ts';
 import { compareDesigns } from '../../src/studies/designs/compare.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';

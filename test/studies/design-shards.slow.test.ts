@@ -1,6 +1,6 @@
 /** What the number of workers changes in a comparison of designs, and what it leaves alone. */
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { compareDesigns } from '../../src/studies/designs/compare.ts';
 import { partsOf } from '../../src/studies/designs/entries.ts';

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest';
+import { load, removePlans } from '../../scripts/shared/ladder-harness.ts';
 import {
   CannotStudy,
   compareDesigns,
@@ -7,7 +8,6 @@ import {
   localSimulator,
   simulate,
 } from '../../src/index.ts';
-import { load, removePlans } from './ladder-harness.ts';
 
 afterAll(removePlans);
 

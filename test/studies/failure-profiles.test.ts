@@ -1,7 +1,7 @@
 /** The shipped failure profiles, and the arithmetic that adds a load to them. Nothing is run. */
 
 import { describe, expect, test } from 'vitest';
-import { canBeWired, profiledNames, referenceRun } from '../../bench/profiles/failures.ts';
+import { canBeWired, profiledNames, referenceRun } from '../../scripts/profiles/failures.ts';
 import { DESIGNS, parseDesign } from '../../src/components/wiring/catalog.ts';
 import { requirementsOf } from '../../src/run/requirements.ts';
 import { entryOf, outcomesIn } from '../../src/studies/designs/failures/entries.ts';

@@ -1,9 +1,9 @@
 import { afterAll, expect, it } from 'vitest';
+import { load, removePlans } from '../../scripts/shared/ladder-harness.ts';
 import { guessDistributions } from '../../src/studies/baseline/distribution.ts';
 import { walkLadder } from '../../src/studies/ladder/ladder.ts';
 import { shard } from '../../src/studies/ladder/shard.ts';
 import type { Proposal } from '../../src/studies/ladder/step.ts';
-import { load, removePlans } from './ladder-harness.ts';
 
 afterAll(removePlans);
 

@@ -1,7 +1,7 @@
 /** Given the same candidates and verdicts, `size` and `compare` buy one machine at one price. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { parseDesign } from '../../src/components/wiring/catalog.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { needOf, orderOf, priced } from '../../src/studies/designs/choice/appraisal.ts';

@@ -1,7 +1,7 @@
 /** The chosen machine is a sensible purchase at every load. The oracle estimates every type. */
 
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { currentInstances } from '../../src/components/wiring/hosting.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { needOf, priced } from '../../src/studies/designs/choice/appraisal.ts';

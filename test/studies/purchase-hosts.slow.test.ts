@@ -1,6 +1,6 @@
 /** The purchase for `+own` against the hosts of the wired design. */
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { GIB } from '../../src/hardware/sizes.ts';
 import type { Scenario } from '../../src/scenario/model.ts';
 import { compareDesigns } from '../../src/studies/designs/compare.ts';

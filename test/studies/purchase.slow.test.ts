@@ -1,6 +1,6 @@
 /** The specification of hardware to buy, the check of a quote, and owning against renting. */
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { GIB } from '../../src/hardware/sizes.ts';
 import { compareDesigns } from '../../src/index.ts';
 import { answerText } from '../../src/report/designs/answer.ts';

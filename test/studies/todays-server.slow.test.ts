@@ -1,7 +1,7 @@
 /** A comparison never overrules what the user has measured, and stays in the user's cloud. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { applicationRun, builtInSimulator } from '../../bench/profiles/agreement.ts';
+import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { flagOf } from '../../src/cli/commands/compare-options.ts';
 import { findInstance } from '../../src/hardware/presets/instances.ts';
 import { answerText } from '../../src/report/designs/answer.ts';

@@ -1,5 +1,6 @@
 /** A hunt finds what a drill finds. The drill has its own probes and verdicts. */
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../scripts/tests/sample.ts';
 import { drill, localSimulator } from '../../src/index.ts';
 import { Random } from '../../src/kernel/random.ts';
 import { oneOf } from '../../src/testing/choices.ts';
@@ -8,7 +9,6 @@ import { waysToPrimary } from '../../src/testing/draw-topology.ts';
 import { scenarioUnderTest } from '../../src/testing/index.ts';
 import { isPermanentLoss, singleFailures } from '../../src/testing/permanent-losses.ts';
 import { placeInSeries, scheduleNumber } from '../../src/testing/schedules/patterns.ts';
-import { sampleOf } from '../helpers/sample.ts';
 
 const DIRECT = { hosts: 'all', target_session_attrs: 'read-write' };
 const CLIENT = {

@@ -1,7 +1,7 @@
 /** What a hunt requires and tries if the scenario does not say. */
 import { expect, test } from 'vitest';
 import { scenarioUnderTest } from '../../src/testing/index.ts';
-import { BASE } from '../mistakes/catalog.ts';
+import { BASE } from '../../validation/mistakes/catalog.ts';
 
 const huntOf = (...set) => scenarioUnderTest(BASE, { set: ['invariants=[]', ...set] });
 const NAMES = 'postgresql.synchronous_standby_names=pg2';

@@ -6,9 +6,9 @@ import { onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { runProgram } from '../../src/cli/program.ts';
 import { model } from '../../src/workers/simulator-model.ts';
+import { BASE } from '../../validation/mistakes/catalog.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
-import { BASE } from '../mistakes/catalog.ts';
 
 /** Returns the fields of the JSON, with the status, the output and the names of the causes. */
 export async function hunt(set, words = [], { file = '', change, ...hooks } = {}) {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { always, invariants, scenarioUnderTest } from '../../src/testing/index.ts';
 import { openInvariants } from '../../src/testing/investigation/requirements.ts';
 import { scheduleNumber } from '../../src/testing/schedules/patterns.ts';
-import { BASE } from '../mistakes/catalog.ts';
+import { BASE } from '../../validation/mistakes/catalog.ts';
 
 /** The first turn of the patterns that creates a threat. */
 const FIRST = 6;

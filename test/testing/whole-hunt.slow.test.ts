@@ -1,7 +1,7 @@
 /** The library's hunt has the command as its oracle. */
 import { expect, test } from 'vitest';
 import { always, hunt, invariants, scenarioUnderTest } from '../../src/testing/index.ts';
-import { BASE } from '../mistakes/catalog.ts';
+import { BASE } from '../../validation/mistakes/catalog.ts';
 import { hunt as command } from './hunt-command.ts';
 
 const TEXT = BASE.replace(/^invariants:.*/m, '');

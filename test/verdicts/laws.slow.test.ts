@@ -1,18 +1,18 @@
-/** A seeded sample of the laws of verdicts. `npm run verdicts` searches further. */
+/** A seeded sample of the laws of verdicts. `npm run check:verdicts` searches further. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { choicesOf } from '../../scripts/fuzz/draw-case.ts';
+import { lawSeed, lawSeeds } from '../../scripts/shared/seeds.ts';
+import { ROOT } from '../../scripts/shared/source.ts';
+import { sampleOf } from '../../scripts/tests/sample.ts';
+import { brokenSubject } from '../../scripts/verdicts/broken-subject.ts';
+import { LAWS, newTally } from '../../scripts/verdicts/laws.ts';
+import { measuresHarm } from '../../scripts/verdicts/trial.ts';
 import { METRICS } from '../../src/measure/catalog.ts';
 import { INVARIANTS } from '../../src/measure/invariants/catalog.ts';
 import { loadScenario } from '../../src/run/index.ts';
 import { shippedPlans } from '../../src/sql/planner/cache.ts';
-import { choicesOf } from '../fuzz/draw-case.ts';
-import { sampleOf } from '../helpers/sample.ts';
-import { lawSeed, lawSeeds } from '../helpers/seeds.ts';
-import { ROOT } from '../helpers/source.ts';
-import { brokenSubject } from './broken-subject.ts';
-import { LAWS, newTally } from './laws.ts';
-import { measuresHarm } from './trial.ts';
 
 /** Returns the violations of a law, each with its seed. */
 const violationsOf = (law, seeds, tally) =>

@@ -4,6 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { judged, parsed } from '../../scripts/verdicts/trial.ts';
 import { METRICS } from '../../src/measure/catalog.ts';
 import { MetricSheet } from '../../src/measure/family.ts';
 import { TimedAttempts } from '../../src/measure/latency/attempts.ts';
@@ -17,7 +18,6 @@ import { acrossSeeds, judge } from '../../src/studies/verdicts/judge.ts';
 import { plannedResult } from '../helpers/planned-metrics.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 import { Stage } from '../measure/stage.ts';
-import { judged, parsed } from './trial.ts';
 
 const postgres = planningServer();
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { defectsIn, resultOf } from '../fuzz/check-case.ts';
+import { defectsIn, resultOf } from '../../scripts/fuzz/check-case.ts';
 
 const UPDATE = 'UPDATE pgbench_branches SET bbalance = 1 WHERE bid = 1;';
 const CRASH = { at: '2s', for: '2s', crash: 'clients.app' };

@@ -4,7 +4,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
-import { built } from '../../shared/built.ts';
+import { built } from '../../../scripts/shared/built.ts';
 
 const ROUNDS = 4;
 

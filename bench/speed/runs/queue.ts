@@ -10,9 +10,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { PGHERD } from '../../../test/helpers/program.ts';
-import { RealPostgres } from '../../../test/helpers/real-postgres.ts';
-import { refuseDuringRelease } from '../../shared/measuring.ts';
+import { refuseDuringRelease } from '../../../scripts/shared/measuring.ts';
+import { PGHERD } from '../../../scripts/shared/program.ts';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import type { Row } from '../table.ts';
 
 const SCENARIO = {

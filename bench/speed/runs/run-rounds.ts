@@ -6,8 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
+import { built } from '../../../scripts/shared/built.ts';
 import type { Run } from '../../../src/run/index.ts';
-import { built } from '../../shared/built.ts';
 
 const ROUNDS = 4;
 const FILE = new URL('../../../scenarios/failover/async-failover.yaml', import.meta.url);

@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { built } from '../../../scripts/shared/built.ts';
 import type { Hunt } from '../../../src/workers/model.ts';
-import { built } from '../../shared/built.ts';
 import type { Row } from '../table.ts';
 
 const SCHEDULES = 1000;

@@ -8,8 +8,8 @@
  */
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
+import { built } from '../../../scripts/shared/built.ts';
 import type { Run } from '../../../src/run/index.ts';
-import { built } from '../../shared/built.ts';
 import { median } from '../timing.ts';
 
 /** Rounds for JIT warm-up, and measured rounds. */

@@ -6,8 +6,8 @@
 import { type Profiler, Session } from 'node:inspector';
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
+import { built } from '../../../scripts/shared/built.ts';
 import type { Run } from '../../../src/run/index.ts';
-import { built } from '../../shared/built.ts';
 
 const ROUNDS = 3;
 /**

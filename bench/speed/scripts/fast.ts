@@ -1,5 +1,5 @@
 /**
- * `npx tsx bench/speed/scripts/fast.ts` times `--fast` and compares its figures with a full run.
+ * `node bench/speed/scripts/fast.ts` times `--fast` and compares its figures with a full run.
  *
  *     no argument    times the estimate of the whole day
  *     2h             compares both on the first two hours, at the day's factor

@@ -1,18 +1,18 @@
 /**
- * Measures the player in Chromium: `npm run build && npx tsx bench/speed/scripts/player.ts`.
+ * Measures the player in Chromium: `npm run build && node bench/speed/scripts/player.ts`.
  * Start-up is the time from starting `pgherd play` until the page has its first frame, in a browser
  * that is already open. A lesson's speed is that of its slower side, with both running at once in
  * new workers. Exits with 1 if start-up takes 2 s or more, or if a lesson is slower than real time.
  */
 import type { Page } from 'playwright-core';
+import { startBrowser } from '../../../scripts/shared/browser.ts';
 import {
   DATA_ID,
   type PlayerData,
   WORKER_ID,
   type WorkerReply,
 } from '../../../src/player/protocol.ts';
-import { startBrowser } from '../../../test/helpers/browser.ts';
-import { LOG_REPLIES, nextReply, serving } from '../../shared/playing.ts';
+import { LOG_REPLIES, nextReply, serving } from '../playing.ts';
 
 const MOST_START_SECONDS = 2;
 

@@ -1,6 +1,6 @@
 /**
  * Measures typed sessions in an exported page in Chromium, from a request to the worker's reply:
- * `npm run build && npx tsx bench/speed/scripts/sessions.ts`. It appends 50 steps, with two tables
+ * `npm run build && node bench/speed/scripts/sessions.ts`. It appends 50 steps, with two tables
  * of 100 rows, lock waits and 5 minutes of `wait`. Exits with 1 if a later one takes 0.3 s or more.
  */
 import { execFileSync } from 'node:child_process';
@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
+import { openPage, startBrowser } from '../../../scripts/shared/browser.ts';
+import { PGHERD } from '../../../scripts/shared/program.ts';
 import { DATA_ID } from '../../../src/player/protocol.ts';
-import { openPage, startBrowser } from '../../../test/helpers/browser.ts';
-import { PGHERD } from '../../../test/helpers/program.ts';
 
 const MOST_SECONDS = 0.3;
 const SCENARIO = 'servers: {pg1: {}, pg2: {standby_of: pg1}}\nsteps: [a: SELECT 1]';

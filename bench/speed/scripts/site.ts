@@ -1,12 +1,13 @@
 /**
- * Measures the site's front page in Chromium: `npm run site && npx tsx
+ * Measures the site's front page in Chromium: `npm run site && node
  * bench/speed/scripts/site.ts`. The time is that from the start of navigation until the failover's
  * clock first moves. Each visit has an empty cache and a throttled connection. Exits with 1 if the
  * median time or the size misses its target.
  */
-import { startBrowser } from '../../../test/helpers/browser.ts';
-import { serveSite } from '../../../test/site/serve.ts';
-import { WEBSITE } from '../../build/site.ts';
+
+import { WEBSITE } from '../../../scripts/build/site.ts';
+import { startBrowser } from '../../../scripts/shared/browser.ts';
+import { serveSite } from '../../../scripts/shared/site-server.ts';
 
 const MOST_SECONDS = 2;
 const MOST_BYTES = 1_500_000;

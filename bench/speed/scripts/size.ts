@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { UNCACHED } from '../../../test/helpers/program.ts';
+import { UNCACHED } from '../../../scripts/shared/program.ts';
 
 const SCENARIO = `
 duration: 60s

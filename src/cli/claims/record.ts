@@ -1,4 +1,4 @@
-/** The verdicts of the bundled scenarios' claims, as `npm run scenarios` recorded them. */
+/** The verdicts of the bundled scenarios' claims, as `npm run generate:scenarios` recorded them. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

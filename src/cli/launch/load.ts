@@ -7,7 +7,7 @@ import { importModule } from '../../platform/import-module.ts';
 
 type Program = typeof import('./program.ts');
 
-/** Runs the script, whose value is a function that `bench/build/program-script.ts` declares. */
+/** Runs the script, whose value is a function that `scripts/build/program-script.ts` declares. */
 export function loadProgram(): { program: Program; compiled: CachedScript } {
   const url = new URL('../lib/program.js', import.meta.url);
   const compiled = new CachedScript(fileURLToPath(url), cacheFolder('code'));

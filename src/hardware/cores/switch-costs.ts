@@ -75,7 +75,7 @@ const CACHE_FILL = 164 * MICROSECOND;
 /**
  * Hosts differ in what crowding costs. The small virtual machines on which `privateRefillOf` was
  * measured keep 0.4 of their throughput at 200 sessions for each core, and published servers keep
- * about two thirds (bench/fidelity/crowding/README.md).
+ * about two thirds (validation/fidelity/crowding/README.md).
  */
 const USUAL_PRIVATE_REFILL = 0.5;
 

@@ -7,7 +7,7 @@
  * 75 planning times from EXPLAIN, and the least of 75 times of PREPARE. They are scaled by the
  * backend's CPU time in the simple protocol minus that in the prepared one, which was 27 us for a
  * lookup, 90 us for a join of two tables and 153 us for three. `PlanningCosts` brings them to the
- * reference host, and `bench/fidelity/protocols` has the errors on other statements.
+ * reference host, and `validation/fidelity/protocols` has the errors on other statements.
  *
  * Left out: joins that the planner removes, the rewriting of views and policies, and the cost of
  * particular functions and types.
@@ -32,7 +32,7 @@ const TERMS: Readonly<Record<Part, Times>> = {
   steps: { analysis: 470, planner: 1_730 },
   subqueries: { analysis: 150, planner: 1_250 },
   joins: { analysis: 300, planner: 17_300 },
-  // Fitted to the shapes `exists` and `join-of-three` of `bench/fidelity/protocols`.
+  // Fitted to the shapes `exists` and `join-of-three` of `validation/fidelity/protocols`.
   plainJoins: { analysis: 300, planner: 7_500 },
   joinSets: { analysis: 0, planner: 1_990 },
 };

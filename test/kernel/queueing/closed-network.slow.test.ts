@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../../../scripts/tests/sample.ts';
 import { type Process, Random, Simulation, Station } from '../../../src/kernel/index.ts';
 import { BatchMeans } from '../../helpers/batch-means.ts';
 import { expectEstimate, PopulationMeter } from '../../helpers/laws.ts';
 import { type ClosedStation, convolution, meanValueAnalysis } from '../../helpers/mva.ts';
-import { sampleOf } from '../../helpers/sample.ts';
 
 const MS = 1_000_000;
 

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { freePort, RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { serverAccount } from '../../../src/serve/real/installation.ts';
-import { freePort, RealPostgres } from '../../helpers/real-postgres.ts';
 
 const RULES = `
 local all all trust

@@ -1,7 +1,7 @@
 /** The stagings of the lessons that need one server. */
 import { once } from 'node:events';
 import { expect, onTestFinished } from 'vitest';
-import { RealPgbouncer } from '../../helpers/real-pgbouncer.ts';
+import { RealPgbouncer } from '../../../scripts/shared/real-pgbouncer.ts';
 import {
   BALANCE,
   connect,

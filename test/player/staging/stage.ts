@@ -1,7 +1,7 @@
 /** Real servers and sessions that last until the current test ends. */
 import pg from 'pg';
 import { expect, onTestFinished } from 'vitest';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 
 /** Stages a lesson, given its query and its message, or the part of it that the lesson matches. */
 export type Staging = (query: string, message: string) => Promise<void>;

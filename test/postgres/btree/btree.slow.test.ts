@@ -3,7 +3,7 @@ import { Random } from '../../../src/kernel/random.ts';
 import { BTree, type IndexDefinition } from '../../../src/postgres/btree/btree.ts';
 import { leavesToVacuum, vacuumLeaf } from '../../../src/postgres/btree/btree-vacuum.ts';
 import { deduplicated } from '../../../src/postgres/btree/deduplication.ts';
-import { recordBytes } from '../../naive/wal-record.ts';
+import { recordBytes } from '../../../validation/theory/wal-record.ts';
 
 const INDEX: IndexDefinition = {
   ...{

@@ -1,5 +1,6 @@
 /** Compares the tables and indexes that ALTER TABLE writes again with those of a real server. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { MILLISECOND } from '../../../src/kernel/index.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
 import { buildWorld } from '../../../src/run/build/world.ts';
@@ -8,7 +9,6 @@ import { FAILURES } from '../../../src/workload/events.ts';
 import { parseWithDdl } from '../../helpers/ddl.ts';
 import { planned } from '../../helpers/planned.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
 
 const SCHEMA = `
 CREATE EXTENSION citext;

@@ -1,5 +1,6 @@
 /** Runs the same DDL on a real server and in the model, and compares locks and errors. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
 import { LOCK_MODE_NAMES } from '../../../src/postgres/locking/lock-modes.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
@@ -7,7 +8,6 @@ import { buildWorld } from '../../../src/run/build/world.ts';
 import { FAILURES } from '../../../src/workload/events.ts';
 import { planned } from '../../helpers/planned.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
 
 const SCHEMA = `
 CREATE TABLE shops (id int PRIMARY KEY, code int UNIQUE, city text, note text);

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { SECOND } from '../../../src/kernel/index.ts';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
 import { Pair, type Said } from '../../helpers/standby.ts';
 
 const T = 'pgbench_tellers';

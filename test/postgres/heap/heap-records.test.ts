@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import * as records from '../../../src/postgres/heap/heap-records.ts';
 import type { WalRecord } from '../../../src/postgres/wal/wal-record.ts';
-import { recordBytes } from '../../naive/wal-record.ts';
+import { recordBytes } from '../../../validation/theory/wal-record.ts';
 
 const PAGE = { relation: 7, block: 3, pageBytes: 8076, isNew: false };
 const NEW = { ...PAGE, block: 4, isNew: true };

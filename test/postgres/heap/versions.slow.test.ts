@@ -3,7 +3,7 @@ import { isFull, rememberedBytes } from '../../../src/postgres/heap/dead-pointer
 import { Table } from '../../../src/postgres/heap/relation.ts';
 import { Vacuum } from '../../../src/postgres/heap/vacuum-plan.ts';
 import { pgbenchTables } from '../../../src/workload/pgbench.ts';
-import { recordBytes } from '../../naive/wal-record.ts';
+import { recordBytes } from '../../../validation/theory/wal-record.ts';
 import { primaryKey } from './workbench.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { Random } from '../../../src/kernel/random.ts';
 import { Table, type TableDefinition } from '../../../src/postgres/heap/relation.ts';
 import { needsImage, type WalRecord } from '../../../src/postgres/wal/wal-record.ts';
-import { recordBytes } from '../../naive/wal-record.ts';
+import { recordBytes } from '../../../validation/theory/wal-record.ts';
 
 export const ACCOUNTS_TUPLE_BYTES = 121;
 

@@ -1,6 +1,6 @@
-/** Writes `measured.json` from a real server: `npx tsx test/postgres/planning-times/record.ts`. */
+/** Writes `measured.json` from a real server: `node test/postgres/planning-times/record.ts`. */
 import { writeFileSync } from 'node:fs';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { FIRST_USES, NAMES, SCHEMA, SHAPES, SIDES } from './statements.ts';
 
 const ROUNDS = 31;

@@ -1,5 +1,6 @@
 /** Runs each interleaving on a table with values and on a counted table, which must agree. */
 import { beforeAll, expect, it, vi } from 'vitest';
+import { sampleOf } from '../../../scripts/tests/sample.ts';
 import { SECOND } from '../../../src/kernel/index.ts';
 import { Vacuum } from '../../../src/postgres/heap/vacuum-plan.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
@@ -9,7 +10,6 @@ import { FAILURES } from '../../../src/workload/events.ts';
 import { planned } from '../../helpers/planned.ts';
 import { plannedResult } from '../../helpers/planned-metrics.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
-import { sampleOf } from '../../helpers/sample.ts';
 
 const postgres = planningServer();
 beforeAll(loadSteps);

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { lawSeed } from '../../../scripts/shared/seeds.ts';
 import { SECOND } from '../../../src/kernel/index.ts';
-import { lawSeed } from '../../helpers/seeds.ts';
 import { converse, type Step } from '../../helpers/sql.ts';
 import { World } from '../../helpers/world.ts';
 

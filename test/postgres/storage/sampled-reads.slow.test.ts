@@ -3,9 +3,9 @@
  * case stalls a Neon replica's read of a page that the primary keeps changing.
  */
 import { afterAll, expect, test } from 'vitest';
+import { finished, near } from '../../../scripts/laws/agreement.ts';
+import { load, removePlans } from '../../../scripts/shared/ladder-harness.ts';
 import { simulate } from '../../../src/index.ts';
-import { finished, near } from '../../answers/agreement.ts';
-import { load, removePlans } from '../../studies/ladder-harness.ts';
 
 afterAll(removePlans);
 

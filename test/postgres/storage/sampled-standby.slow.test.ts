@@ -1,7 +1,7 @@
 /** A sampled standby on separated storage lacks the pages that its primary has just added. */
 import { afterAll, expect, test } from 'vitest';
+import { load, removePlans } from '../../../scripts/shared/ladder-harness.ts';
 import { simulate } from '../../../src/index.ts';
-import { load, removePlans } from '../../studies/ladder-harness.ts';
 
 afterAll(removePlans);
 

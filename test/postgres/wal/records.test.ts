@@ -1,15 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { lawSeed } from '../../../scripts/shared/seeds.ts';
 import { advance } from '../../../src/postgres/lsn.ts';
 import { COMPRESSIONS, compressionOf } from '../../../src/postgres/wal/compression.ts';
 import { RecordAssembler } from '../../../src/postgres/wal/full-page-images.ts';
 import type { RecordCount } from '../../../src/postgres/wal/record-counts.ts';
 import { COMMIT_BYTES, commitBytes } from '../../../src/postgres/wal/record-sizes.ts';
 import type { RegisteredBlock, WalRecord } from '../../../src/postgres/wal/wal-record.ts';
-import { lawSeed } from '../../helpers/seeds.ts';
+import { recordBytes } from '../../../validation/theory/wal-record.ts';
 import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { settingsOf, World } from '../../helpers/world.ts';
-import { recordBytes } from '../../naive/wal-record.ts';
 import { accounts, Updater } from '../heap/workbench.ts';
 
 type Settings = Record<string, string | number | boolean>;

@@ -1,11 +1,11 @@
 /** The sessions of steps show what the course teaches about WAL, lag and wraparound. */
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { layOutTranscript } from '../../../src/report/transcript/lines.ts';
 import { loadScenario } from '../../../src/run/index.ts';
 import { simulate } from '../../../src/run/simulate.ts';
 import { loadSteps } from '../../../src/workers/load-steps.ts';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
 
 let real: RealPostgres;
 

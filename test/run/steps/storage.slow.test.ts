@@ -1,12 +1,12 @@
 /** Tuple flags, counts of scans and sizes agree with a real server. */
 import pg from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
+import { sampleOf } from '../../../scripts/tests/sample.ts';
 import { Simulation } from '../../../src/kernel/index.ts';
 import { loadScenario } from '../../../src/run/index.ts';
 import { simulate } from '../../../src/run/simulate.ts';
 import { loadSteps } from '../../../src/workers/load-steps.ts';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
-import { sampleOf } from '../../helpers/sample.ts';
 
 const FLAGS = "SELECT lp, t_infomask, t_infomask2 FROM heap_page_items(get_raw_page('t', 0))";
 const SCANS = `SELECT seq_scan, seq_tup_read, idx_scan, idx_tup_fetch

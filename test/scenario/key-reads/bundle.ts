@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
-import { CHECKOUT } from '../../../bench/build/freshness.ts';
+import { CHECKOUT } from '../../../scripts/build/freshness.ts';
 
 /** esbuild's helpers for `{...a}` and `{a, ...rest}` copy a recording getter without calling it. */
 const SPREADS = [

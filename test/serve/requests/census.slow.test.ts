@@ -1,10 +1,10 @@
 /** The oracle is the rows that the test itself has written to a real server. */
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { CensusTaker, rowsOf } from '../../../src/serve/requests/census.ts';
 import { Tokens } from '../../../src/serve/requests/tokens.ts';
 import { DATABASE } from '../../../src/serve/twins/members.ts';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
 
 /** Of the keys of `lines`, the one to `coupons` is the first by name. */
 const SCHEMA = `DROP TABLE IF EXISTS lines, coupons, orders;

@@ -1,4 +1,4 @@
-/** `npx tsx test/serve/verdicts/record.ts` records the events of each program on real servers. */
+/** `node test/serve/verdicts/record.ts` records the events of each program on real servers. */
 import { writeFileSync } from 'node:fs';
 import { toSeconds } from '../../../src/kernel/time.ts';
 import { testApplication } from '../../../src/serve/application.ts';

@@ -1,7 +1,11 @@
 /** The recorded events of programs with known mistakes get the right verdicts. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { jsonFields, missingFields, storedResult } from '../../compatibility/json-fields.ts';
+import {
+  jsonFields,
+  missingFields,
+  storedResult,
+} from '../../../scripts/compatibility/json-fields.ts';
 import { fileOf, RECORDINGS } from './recordings.ts';
 import { resultOf } from './replay.ts';
 

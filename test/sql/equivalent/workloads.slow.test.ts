@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test, vi } from 'vitest';
+import { sampleOf } from '../../../scripts/tests/sample.ts';
 import { Random } from '../../../src/kernel/index.ts';
 import { filesBeside } from '../../../src/plans.ts';
 import { RowLocks } from '../../../src/postgres/locking/row-locks.ts';
@@ -12,11 +13,10 @@ import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { loadParser } from '../../../src/sql/parse/parser.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import { startPglite } from '../../../src/sql/planner/pglite.ts';
-import { sampleOf } from '../../helpers/sample.ts';
 import { rewriteScript } from './rewrite.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const FILES = ['bench/fidelity/workloads/scenarios/', 'scenarios/']
+const FILES = ['validation/fidelity/workloads/scenarios/', 'scenarios/']
   .flatMap((folder) => readdirSync(ROOT + folder, { recursive: true }).map((file) => folder + file))
   .filter(
     (file) => file.endsWith('.yaml') && /^ {2}schema:/m.test(readFileSync(ROOT + file, 'utf8')),

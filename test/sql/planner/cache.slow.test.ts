@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { PGHERD } from '../../../scripts/shared/program.ts';
 import { cacheFolder } from '../../../src/platform/cache-folder.ts';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
@@ -12,7 +13,6 @@ import { planFile, planKey, readPlans, SHIPPED } from '../../../src/sql/planner/
 import type { PlanSources } from '../../../src/sql/planner/plans.ts';
 import { modelWith } from '../../../src/workers/simulator-model.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
-import { PGHERD } from '../../helpers/program.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 let folder = '';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { PGHERD } from '../../helpers/program.ts';
+import { PGHERD } from '../../../scripts/shared/program.ts';
 
 const SCENARIO = `
 duration: 1s

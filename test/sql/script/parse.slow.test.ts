@@ -1,12 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { lawSeed } from '../../../scripts/shared/seeds.ts';
 import { Random } from '../../../src/kernel/index.ts';
 import type { Statement } from '../../../src/postgres/protocol/statement.ts';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import { parseScript } from '../../../src/sql/script/parse.ts';
 import { sqlScript } from '../../../src/sql/script/script.ts';
 import type { ScriptStep } from '../../../src/workload/script.ts';
-import { lawSeed } from '../../helpers/seeds.ts';
 
 const TPCB = `\\set aid random(1, 100000 * :scale)
 \\set bid random(1, 1 * :scale)

@@ -1,5 +1,6 @@
 /** The embedded Postgres of steps in Node: its isolation, its clock and its watchdog. */
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../../scripts/tests/sample.ts';
 import {
   Allowance,
   DatabaseStopped,
@@ -7,7 +8,6 @@ import {
 } from '../../../src/sql/compile/steps/database.ts';
 import { startDatabaseThread } from '../../../src/sql/planner/steps/thread.ts';
 import { loadSteps } from '../../../src/workers/load-steps.ts';
-import { sampleOf } from '../../helpers/sample.ts';
 
 await loadSteps();
 

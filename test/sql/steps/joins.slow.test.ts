@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it, vi } from 'vitest';
+import { sampleOf } from '../../../scripts/tests/sample.ts';
+import { formatProblem, loadScenario } from '../../../src/index.ts';
+import { PredicateLocks } from '../../../src/postgres/serializable/predicate-locks.ts';
+import { simulate } from '../../../src/run/simulate.ts';
+import { loadSteps } from '../../../src/workers/load-steps.ts';
 import {
   type Cell,
   GRIDS,
   listSetup,
   type Outcome,
   TABLES,
-} from '../../../bench/interleavings/joins/grid.ts';
-import { formatProblem, loadScenario } from '../../../src/index.ts';
-import { PredicateLocks } from '../../../src/postgres/serializable/predicate-locks.ts';
-import { simulate } from '../../../src/run/simulate.ts';
-import { loadSteps } from '../../../src/workers/load-steps.ts';
-import { sampleOf } from '../../helpers/sample.ts';
+} from '../../../validation/interleavings/joins/grid.ts';
 
 beforeAll(loadSteps);
 
@@ -57,7 +57,7 @@ function replay(cell: Cell, shapes: readonly string[]): Outcome[] {
 }
 
 function readLines(file: string): string[] {
-  const url = new URL(`../../../bench/interleavings/joins/${file}`, import.meta.url);
+  const url = new URL(`../../../validation/interleavings/joins/${file}`, import.meta.url);
   return readFileSync(url, 'utf8').split('\n');
 }
 

@@ -1,4 +1,4 @@
--- One statement on each line. queries.rotating.test.ts runs them in order, here and in PGlite.
+-- One statement on each line. queries.weekly.test.ts runs them in order, here and in PGlite.
 CREATE TABLE t (id int PRIMARY KEY, v int, s text, n numeric(6,2), b bool)
 CREATE TABLE u (id serial, t_id bigint, code char(3) DEFAULT 'x', name varchar(4) UNIQUE)
 CREATE TABLE g (id int GENERATED ALWAYS AS IDENTITY, v smallint CHECK (v > 0))

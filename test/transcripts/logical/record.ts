@@ -2,7 +2,7 @@
  * Plays the transcripts of this folder against real pairs of PostgreSQL, all at the same time, and
  * writes below the line what came of each: seconds after the start, and Postgres's own words.
  *
- *     npx tsx test/transcripts/logical/record.ts BINDIR [NAME...]
+ *     node test/transcripts/logical/record.ts BINDIR [NAME...]
  *
  * Rows are looked for each 20 ms: the time of their commit would be that of the publisher's.
  */

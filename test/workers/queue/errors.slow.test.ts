@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { freePort, RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { runProgram } from '../../../src/cli/program.ts';
 import { stubIo } from '../../cli/stub.ts';
-import { freePort, RealPostgres } from '../../helpers/real-postgres.ts';
 
 let server: RealPostgres;
 let closedPort: number;

@@ -1,7 +1,7 @@
 /** Starts pgherd processes for the queue's tests. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { VERSION } from '../../../bench/shared/provenance.ts';
+import { VERSION } from '../../../scripts/shared/provenance.ts';
 
 /**
  * The arguments that make Node run the real worker of the build in `dist`, without a simulator:

@@ -1,9 +1,9 @@
 import pg from 'pg';
-import { VERSION } from '../../../bench/shared/provenance.ts';
+import { DIST } from '../../../scripts/shared/program.ts';
+import { VERSION } from '../../../scripts/shared/provenance.ts';
+import type { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import type { Job } from '../../../src/workers/tasks.ts';
 import { Recorder } from '../../cli/stub.ts';
-import { DIST } from '../../helpers/program.ts';
-import type { RealPostgres } from '../../helpers/real-postgres.ts';
 import { Pgherd, sleepingWorker, until } from './processes.ts';
 
 /** Imports a module of the built program, so that the test has the same build as its workers. */

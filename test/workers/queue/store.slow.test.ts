@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { runProgram } from '../../../src/cli/program.ts';
 import { Database } from '../../../src/workers/queue/database.ts';
 import { Store } from '../../../src/workers/queue/store.ts';
 import { stubIo } from '../../cli/stub.ts';
-import { RealPostgres } from '../../helpers/real-postgres.ts';
 
 let server: RealPostgres;
 

@@ -27,7 +27,7 @@ import { estimatedBill, neonBilling } from './billing.ts';
 
 /**
  * From libs/pageserver_api/src/config.rs and compute/manifest.yaml, but for the last three. Of
- * those, `ingest_rate` is fitted to the Neon points of `bench/fidelity/cloud/`.
+ * those, `ingest_rate` is fitted to the Neon points of `validation/fidelity/cloud/`.
  */
 const DEFAULTS: NeonSettings = {
   checkpoint_distance: 256 * MIB,

@@ -19,7 +19,7 @@ const STARTUP: Readonly<Record<string, number>> = {
   Aggregate: 2_500,
   WindowAgg: 2_500,
 };
-/** Starting a further scan, and opening an index for writing (`bench/fidelity/protocols`). */
+/** Starting a further scan, and opening an index for writing (`validation/fidelity/protocols`). */
 const FURTHER_TABLE = 3_500;
 const OPENED_INDEX = 450;
 const AGGREGATE_STARTUP = 500;

@@ -6,7 +6,7 @@ import type { Scenario } from '../../../scenario/model.ts';
 import type { ShippedProfile } from './profile.ts';
 import shipped from './shipped.json' with { type: 'json' };
 
-/** `npm run profiles` writes these. The type of JSON has no tuples, hence the cast. */
+/** `npm run generate:profiles` writes these. The type of JSON has no tuples, hence the cast. */
 export const FAILURE_PROFILES = shipped as unknown as Readonly<Record<string, ShippedProfile>>;
 
 /** A design has a second profile for this addition, with only the failures that it changes. */
@@ -15,7 +15,9 @@ export const PROFILED_ADDITION = 'remote-replica';
 export function shippedProfile({ design, additions }: DesignName): ShippedProfile {
   const plain = design && FAILURE_PROFILES[design.name];
   if (!plain)
-    throw new Error(`the design ${design?.name} has no failure profile; run \`npm run profiles\``);
+    throw new Error(
+      `the design ${design?.name} has no failure profile; run \`npm run generate:profiles\``,
+    );
   const added = FAILURE_PROFILES[`${design.name}+${PROFILED_ADDITION}`];
   if (!added || !additions.some(({ name }) => name === PROFILED_ADDITION)) return plain;
   return { ...added, drill: { ...plain.drill, ...added.drill } };

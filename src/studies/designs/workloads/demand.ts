@@ -21,7 +21,7 @@ export interface WorkloadProfile {
   readonly fixedTables: readonly string[];
 }
 
-/** `npm run profiles` writes these. The type of JSON has no tuples, hence the cast. */
+/** `npm run generate:profiles` writes these. The type of JSON has no tuples, hence the cast. */
 export const PROFILES = demands as unknown as Readonly<Record<WorkloadName, WorkloadProfile>>;
 
 /** Returns the mean number of statements in a transaction, with BEGIN and COMMIT. */

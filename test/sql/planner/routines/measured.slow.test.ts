@@ -1,7 +1,7 @@
 /** The rows and the WAL that routines write, against a real server that runs the same scripts. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RealPostgres } from '../../../../scripts/shared/real-postgres.ts';
 import { planningServer } from '../../../helpers/planning-server.ts';
-import { RealPostgres } from '../../../helpers/real-postgres.ts';
 import { planWorkload } from './fixtures.ts';
 
 const TIMES = 200;

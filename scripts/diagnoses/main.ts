@@ -1,0 +1,48 @@
+/**
+ * `npm run check:diagnoses -- --seeds 20 --from 100 [NAME...]` plants each cause with that many seeds,
+ * and prints how often `explain` names it. Names select rows by prefix. `--all` prints every
+ * sentence, and `--scenarios` the scenario of each case that is printed.
+ */
+import { parseArgs } from 'node:util';
+import { formatPercent } from '../../src/kernel/format.ts';
+import { type PlanningServer, startPglite } from '../../src/sql/planner/pglite.ts';
+import { ROWS, runCase } from './plant.ts';
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seeds: { type: 'string', default: '1' },
+    from: { type: 'string', default: '1' },
+    all: { type: 'boolean' },
+    scenarios: { type: 'boolean' },
+  },
+});
+const rows = ROWS.filter(
+  ({ name }) => positionals.length === 0 || positionals.some((word) => name.startsWith(word)),
+);
+
+let postgres: Promise<PlanningServer> | undefined;
+const planner = () => (postgres ??= startPglite());
+const print = (line: string) => process.stdout.write(`${line}\n`);
+
+const counts = { named: 0, missed: 0, wrong: 0 };
+for (const row of rows) {
+  for (let i = 0; i < Number(values.seeds); i++) {
+    const seed = Number(values.from) + i;
+    const { grade, sentence, text } = await runCase(row, seed, planner).catch((error) => {
+      return {
+        grade: 'missed' as const,
+        sentence: String(error).split('\n')[0],
+        text: error.stack,
+      };
+    });
+    counts[grade]++;
+    if (grade === 'named' && !values.all) continue;
+    print(`${grade}: ${row.name}, seed ${seed}: ${sentence}`);
+    if (values.scenarios) print(text);
+  }
+}
+const total = counts.named + counts.missed + counts.wrong;
+for (const [grade, count] of Object.entries(counts))
+  print(`${grade}: ${count} of ${total} (${formatPercent(count / total, 1)})`);
+process.exit(20 * counts.named >= 19 * total && 100 * counts.wrong <= total ? 0 : 1);
