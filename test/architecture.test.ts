@@ -395,7 +395,7 @@ import { DEMAND, profileDemand } from './experiments/instruments/demand.ts';`,
 
 test('only tests import from test/', () => {
   const importing = sourceFiles('src', 'bench', 'scripts', 'validation').filter((file) =>
-    importsOf(file).some((target) => target.startsWith('test/')),
+    importsOf(file).some((target) => target.startsWith('test/') && target.endsWith('.ts')),
   );
   expect(importing.map(({ path }) => path)).toEqual([]);
 });

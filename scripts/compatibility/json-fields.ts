@@ -54,7 +54,12 @@ export function missingFields(released: readonly string[], document: unknown): s
 
 /** Returns the JSON result that a release wrote to `v1/RELEASE/FILE`. */
 export function storedResult(release: string, file: string) {
-  return JSON.parse(readFileSync(new URL(`v1/${release}/${file}`, import.meta.url), 'utf8'));
+  return JSON.parse(
+    readFileSync(
+      new URL(`../../test/compatibility/v1/${release}/${file}`, import.meta.url),
+      'utf8',
+    ),
+  );
 }
 
 /** Runs each of `JSON_COMMANDS` in `folder`, and returns the fields of its output. */

@@ -1,6 +1,6 @@
 /**
- * `npm run check:diagnoses -- --seeds 20 --from 100 [NAME...]` plants each cause with that many seeds,
- * and prints how often `explain` names it. Names select rows by prefix. `--all` prints every
+ * `npm run check:diagnoses -- --seeds 20 --from 100 [NAME...]` plants each cause with that many
+ * seeds, and prints how often `explain` names it. Names select rows by prefix. `--all` prints every
  * sentence, and `--scenarios` the scenario of each case that is printed.
  */
 import { parseArgs } from 'node:util';

@@ -1,6 +1,6 @@
 /**
- * `npm run check:digests -- COMMIT [SCENARIO...] [--full]` tells whether the bundled scenarios give the
- * same digests here as at COMMIT. The exit status is 1 if a run differs, and 2 for any error.
+ * `npm run check:digests -- COMMIT [SCENARIO...] [--full]` tells whether the bundled scenarios give
+ * the same digests here as at COMMIT. The exit status is 1 if a run differs, and 2 for any error.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

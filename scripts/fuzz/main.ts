@@ -4,7 +4,7 @@
  *   npm run check:fuzz -- --cases 5000 --seed 1    the cases with seeds 1 to 5000
  *   npm run check:fuzz -- --long --cases 500       light cases whose faults outlast the timers
  *   npm run check:fuzz -- --sites --cases 500      cases with standbys in a distant site
- *   npm run -s check:fuzz -- --shrink 681          a minimal scenario file with the defect of that case
+ *   npm run -s check:fuzz -- --shrink 681          a minimal scenario with that case's defect
  */
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';

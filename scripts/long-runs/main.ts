@@ -3,9 +3,9 @@
  * missed.
  *
  *   npm run check:long-runs -- --cases 40 --seed 1     every score, on the systems 1 to 40
- *   npm run check:long-runs -- --score steady          only that score
- *   npm run check:long-runs -- --iops 600              only systems with a volume of at most 600 IOPS
- *   npm run check:long-runs -- --keep FOLDER           reuses long runs; empty it if the model changes
+ *   npm run check:long-runs -- --score steady      only that score
+ *   npm run check:long-runs -- --iops 600          only systems with a volume of at most 600 IOPS
+ *   npm run check:long-runs -- --keep FOLDER       reuses long runs; empty it if the model changes
  */
 import { parseArgs } from 'node:util';
 import { removePlans } from '../shared/ladder-harness.ts';

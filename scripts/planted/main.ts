@@ -1,5 +1,6 @@
 /**
- * `npm run check:planted` searches up to 200 schedules for each bug and prints what finds it and when.
+ * `npm run check:planted` searches up to 200 schedules for each bug and prints what finds it and
+ * when.
  * Arguments are bug names or prefixes. `--record` writes the findings into the patches.
  */
 import { readBugs, record } from './bugs.ts';

@@ -1,6 +1,6 @@
 /**
- * `npm run generate:profiles` simulates the demands of the built-in workloads and the failures of the
- * built-in designs, and writes them into the source. `-- demands` or `-- failures` selects one.
+ * `npm run generate:profiles` simulates the demands of the built-in workloads and the failures of
+ * the built-in designs, and writes them into the source. `-- demands` or `-- failures` selects one.
  * `-- agreement [FIRST [COUNT]]` compares estimates with runs instead.
  */
 import { execSync } from 'node:child_process';

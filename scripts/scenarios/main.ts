@@ -1,11 +1,11 @@
 /**
- * `npm run generate:scenarios`: runs every bundled scenario with all its variants and sweep points, on all
- * cores. It writes one row per scenario to reports/scenarios.md, the run times that `pgherd list`
- * shows, and the verdicts that `pgherd claims` shows. The files are rewritten after each scenario,
- * so it can be interrupted.
+ * `npm run generate:scenarios`: runs every bundled scenario with all its variants and sweep points,
+ * on all cores. It writes one row per scenario to reports/scenarios.md, the run times that `pgherd
+ * list` shows, and the verdicts that `pgherd claims` shows. The files are rewritten after each
+ * scenario, so it can be interrupted.
  *
- * `npm run generate:scenarios -- NAME ...` runs only these, and `npm run generate:scenarios -- --from NAME` resumes
- * at that one. The rows, times and verdicts of the other scenarios are kept.
+ * `npm run generate:scenarios -- NAME ...` runs only these, and `npm run generate:scenarios --
+ * --from NAME` resumes at that one. The rows, times and verdicts of the other scenarios are kept.
  */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -33,7 +33,8 @@ const HEAD = `# The bundled scenarios
 
 ${provenance()}
 
-Written by \`npm run generate:scenarios\`, which runs each scenario's base, variants and sweep points with
+Written by \`npm run generate:scenarios\`, which runs each scenario's base, variants and sweep
+points with
 the seed in its file. Checks are the \`observe\` and \`expect\` comparisons and the invariants. The
 run time is the sum over all runs, each on one core (${HOST}).
 It includes compilation, so it says little about [the time per transaction](speed.md).

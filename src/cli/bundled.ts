@@ -30,7 +30,10 @@ export const NOTABLE_CLAIMS: readonly string[] = [
   'D120',
 ];
 
-/** In the scenarios' folder: seconds on one core by name, as `npm run generate:scenarios` measured them. */
+/**
+ * In the scenarios' folder: seconds on one core by name, as `npm run generate:scenarios` measured
+ * them.
+ */
 export const RUN_TIMES_FILE = 'run-times.json';
 
 /** The titles of the folders, in the order in which they are listed. */

@@ -2,7 +2,9 @@
 import { significant } from '../kernel/format.ts';
 import published from './published-errors.json' with { type: 'json' };
 
-/** The errors of the blind published results, which `validation/fidelity/cloud/derive.ts` writes. */
+/**
+ * The errors of the blind published results, which `validation/fidelity/cloud/derive.ts` writes.
+ */
 export interface PublishedErrors {
   /** The number of results, and the median relative error of their throughput. */
   readonly points: number;

@@ -22,8 +22,8 @@
  * and a large table 2.4 to 8. Cold caches multiply these terms like any other CPU time, up to
  * doubling them on a busy core. The defaults are round values from these ranges, and for TLS the
  * lower of two separate runs (`protocol/tls.ts`). They were checked on the fitted points of
- * `validation/fidelity/cloud/`. In 13 alternating rounds on a busy host, a select over loopback TCP took
- * 1.34 times the backend time of one over a Unix socket in the median, and 1.52 times in the
+ * `validation/fidelity/cloud/`. In 13 alternating rounds on a busy host, a select over loopback TCP
+ * took 1.34 times the backend time of one over a Unix socket in the median, and 1.52 times in the
  * second-fastest rounds: 3.6 to 5.5 us on the reference host.
  */
 import { MICROSECOND, type Nanoseconds } from '../kernel/index.ts';

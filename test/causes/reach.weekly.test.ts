@@ -1,4 +1,7 @@
-/** The default schedules reach the causes of the catalog. `npm run validate:hunts -- causes` tries all. */
+/**
+ * The default schedules reach the causes of the catalog. `npm run validate:hunts -- causes` tries
+ * all.
+ */
 import { expect, test } from 'vitest';
 import { sampleOf } from '../../scripts/tests/sample.ts';
 import { diagnoseViolation } from '../../src/testing/causes/diagnose.ts';

@@ -1,4 +1,6 @@
-/** A sample of the random scenarios. `npm run check:fuzz` runs any number of them; see `main.ts`. */
+/**
+ * A sample of the random scenarios. `npm run check:fuzz` runs any number of them; see `main.ts`.
+ */
 import { describe, expect, test } from 'vitest';
 import { defectsOf } from '../../scripts/fuzz/check-case.ts';
 import { drawAgentCase, drawCase, drawTwoSiteCase } from '../../scripts/fuzz/draw-case.ts';

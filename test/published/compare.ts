@@ -1,6 +1,6 @@
 /**
- * Compares a simulated value with a published one. `npm run validate:published` collects the comparisons in
- * reports/published.md, so the table shows exactly what the tests assert.
+ * Compares a simulated value with a published one. `npm run validate:published` collects the
+ * comparisons in reports/published.md, so the table shows exactly what the tests assert.
  */
 import { appendFileSync } from 'node:fs';
 import { expect } from 'vitest';

@@ -1,6 +1,7 @@
 /**
- * A short `npm run validate:fidelity -- --imported`: imports a small application from a real server,
- * predicts, and only then measures. It compares the work of counted loads, at a declared rate.
+ * A short `npm run validate:fidelity -- --imported`: imports a small application from a real
+ * server, predicts, and only then measures. It compares the work of counted loads, at a declared
+ * rate.
  */
 import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

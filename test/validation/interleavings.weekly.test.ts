@@ -1,4 +1,6 @@
-/** Replays interleavings that were recorded on PostgreSQL 18 (validation/interleavings/README.md). */
+/**
+ * Replays interleavings that were recorded on PostgreSQL 18 (validation/interleavings/README.md).
+ */
 import { expect, test } from 'vitest';
 import { sampleOf } from '../../scripts/tests/sample.ts';
 import { describeComparison, findRegressions } from '../../validation/interleavings/compare.ts';

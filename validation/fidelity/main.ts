@@ -1,6 +1,6 @@
 /**
- * `npm run validate:fidelity`: simulates each measured experiment, with the calibrated profile and with
- * default settings, replays published cloud results, and writes the summary to
+ * `npm run validate:fidelity`: simulates each measured experiment, with the calibrated profile and
+ * with default settings, replays published cloud results, and writes the summary to
  * reports/fidelity.md. `--cloud` runs only the cloud results and rewrites only their section;
  * `--storage` and `--citus` do the same for the storage architectures and for Citus.
  *
@@ -9,11 +9,11 @@
  * measurements. Each of these rewrites its section, and a whole run copies the stored results.
  * `--workloads` measures real servers too, and has a report of its own (see workloads/README.md).
  *
- * `--only NAMES`, `--data DIR` (measurements laid out as in validation/fidelity/data) and `--defaults`
- * (default settings instead of the profile) print the detailed report instead. `--json FILE` also
- * writes the rows: the calibrated ones, unless `--defaults` is given. Simulations run on all cores,
- * or on `--jobs N`. The exit status is 0 whether or not targets are met, 1 if a simulation threw,
- * and 2 for bad input.
+ * `--only NAMES`, `--data DIR` (measurements laid out as in validation/fidelity/data) and
+ * `--defaults` (default settings instead of the profile) print the detailed report instead. `--json
+ * FILE` also writes the rows: the calibrated ones, unless `--defaults` is given. Simulations run on
+ * all cores, or on `--jobs N`. The exit status is 0 whether or not targets are met, 1 if a
+ * simulation threw, and 2 for bad input.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -52,7 +52,8 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = resolve(ROOT, 'validation/fidelity/data');
 const REPORT = resolve(ROOT, 'reports/fidelity.md');
 const USAGE =
-  'npm run validate:fidelity -- [--data DIR] [--only NAMES] [--defaults] [--json FILE] [--no-ablations]\n' +
+  'npm run validate:fidelity -- [--data DIR] [--only NAMES] [--defaults] ' +
+  '[--json FILE] [--no-ablations]\n' +
   '                    [--jobs N]\n' +
   'npm run validate:fidelity -- --predict imported|programs\n' +
   'npm run validate:fidelity -- --cloud\n' +

@@ -1,6 +1,6 @@
 /**
- * The simulator that experiments run on. `npm run validate:fidelity` builds the package and uses that,
- * because it is faster than source that is compiled on load.
+ * The simulator that experiments run on. `npm run validate:fidelity` builds the package and uses
+ * that, because it is faster than source that is compiled on load.
  */
 import { built } from '../../scripts/shared/built.ts';
 

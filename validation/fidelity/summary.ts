@@ -12,8 +12,8 @@ const HEAD = `# Fidelity
 
 ${provenance()}
 
-Written by \`npm run validate:fidelity\`. It runs each experiment in \`validation/fidelity/data\` and
-compares the result with PostgreSQL 15.18 on a 2-vCPU AMD EPYC virtual machine with a fast disk,
+Written by \`npm run validate:fidelity\`. It runs each experiment in \`validation/fidelity/data\`
+and compares the result with PostgreSQL 15.18 on a 2-vCPU AMD EPYC virtual machine with a fast disk,
 where clients and servers shared the cores. Each experiment runs in two ways:
 
 - **Calibrated**: one hardware profile, derived from single-client measurements of that host,
@@ -25,8 +25,8 @@ where clients and servers shared the cores. Each experiment runs in two ways:
 
 An error is |simulated − measured| / measured; for ratios it is the difference in points. A point is
 within its tolerance if its error is below it, or below twice the spread of the measurement's
-repeats. \`npm run validate:fidelity -- --only clients,lag\` prints every point; add \`--defaults\` for
-default settings, or \`--json FILE\` for the raw rows.
+repeats. \`npm run validate:fidelity -- --only clients,lag\` prints every point; add \`--defaults\`
+for default settings, or \`--json FILE\` for the raw rows.
 `;
 
 const BASIS_NOTE = `*Not blind* means that the experiment's errors guided which mechanisms

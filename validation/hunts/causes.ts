@@ -1,7 +1,7 @@
 /**
- * `npm run validate:hunts -- causes [PATTERN]` hunts in the cluster of each proof of test/causes that
- * violates an invariant, and prints whether the default schedules reach its cause. PATTERN is a
- * regular expression for the names. The exit status is 1 if fewer than nine in ten are reached.
+ * `npm run validate:hunts -- causes [PATTERN]` hunts in the cluster of each proof of test/causes
+ * that violates an invariant, and prints whether the default schedules reach its cause. PATTERN is
+ * a regular expression for the names. The exit status is 1 if fewer than nine in ten are reached.
  */
 
 import { built } from '../../scripts/shared/built.ts';

@@ -1,7 +1,7 @@
 /**
- * `npm run validate:hunts` tries up to 20,000 fault schedules on `hunted-cluster` for each kind of fencing
- * that guarantees a single primary, and records the progress in reports/hunts.md. The kinds take
- * turns and the table is written after each turn, so an interrupted hunt resumes from there.
+ * `npm run validate:hunts` tries up to 20,000 fault schedules on `hunted-cluster` for each kind of
+ * fencing that guarantees a single primary, and records the progress in reports/hunts.md. The kinds
+ * take turns and the table is written after each turn, so an interrupted hunt resumes from there.
  * `--goal=N` sets the schedules for each kind, `--batch=N` sets those per turn, and `--turns=N`
  * stops after N turns. With `--this-commit`, a hunt resumes only if it began at this commit and has
  * found nothing.

@@ -1,7 +1,7 @@
 /**
  * `npm run validate:hunts -- mistakes [PATTERN]` scores the default hunt on the configurations of
- * validation/mistakes whose names match a regular expression. `--schedules N` limits the schedules of
- * each, and `--write` records the scores of all in reports/hunts.md. The exit status is 1 if a
+ * validation/mistakes whose names match a regular expression. `--schedules N` limits the schedules
+ * of each, and `--write` records the scores of all in reports/hunts.md. The exit status is 1 if a
  * mistake is missed or a sound cluster fails.
  */
 import { parseArgs } from 'node:util';
@@ -17,7 +17,8 @@ const { scenarioUnderTest }: typeof import('../../src/testing/promises.ts') =
 /** A sound cluster runs all its schedules, so it gets fewer than a mistake. */
 const SOUND_SCHEDULES = 52;
 
-const HEAD = `Written by \`npm run validate:hunts -- mistakes --write\` at commit ${currentCommit()}. Each
+const HEAD = `Written by \`npm run validate:hunts -- mistakes --write\` at commit
+${currentCommit()}. Each
 configuration named \`CLUSTER/MISTAKE\` differs from a sound cluster by one mistake, and has a
 schedule in \`validation/mistakes\` that proves the harm. The hunt is not given that schedule, and
 stops at its first violation. The search was tuned on these configurations.

@@ -1,4 +1,7 @@
-/** `npm run validate:hunts -- pairs` counts the default hunts that name both of two planted mistakes. */
+/**
+ * `npm run validate:hunts -- pairs` counts the default hunts that name both of two planted
+ * mistakes.
+ */
 import { spawnSync } from 'node:child_process';
 import { devNull } from 'node:os';
 import { parseArgs } from 'node:util';

@@ -1,6 +1,6 @@
 /**
- * `npm run validate:hunts -- speed FOLDER [--pairs N] [--only PATTERN]` compares the CPU time of properties
- * and hunts with that of another built checkout. The two take turns at going first.
+ * `npm run validate:hunts -- speed FOLDER [--pairs N] [--only PATTERN]` compares the CPU time of
+ * properties and hunts with that of another built checkout. The two take turns at going first.
  */
 import { spawnSync } from 'node:child_process';
 import { devNull } from 'node:os';

@@ -1,4 +1,6 @@
-/** `npm run validate:interleavings`: compares drawn interleavings of sessions with PostgreSQL 18. */
+/**
+ * `npm run validate:interleavings`: compares drawn interleavings of sessions with PostgreSQL 18.
+ */
 import { Command, InvalidArgumentError } from 'commander';
 import { PostgresMissing } from '../../scripts/shared/real-postgres.ts';
 import { type Comparison, countAgreement, describeComparison, findRegressions } from './compare.ts';

@@ -22,7 +22,8 @@ const HEAD = `# Published results
 
 ${provenance()}
 
-Written by \`npm run validate:published\`, which runs the tests in \`test/published\`. Each test rebuilds a
+Written by \`npm run validate:published\`, which runs the tests in \`test/published\`. Each test
+rebuilds a
 published experiment as a scenario; its head comment gives the full source and the assumptions.
 *Calibrated* means that an input which the source omits, such as the fsync time, was chosen to give
 this figure, so the row shows only that the set-up matches. *Predicted* means that no input was

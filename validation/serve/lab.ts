@@ -1,4 +1,6 @@
-/** `node validation/serve/lab.ts [RUNS]` measures every case in the lab, and stores the outcomes. */
+/**
+ * `node validation/serve/lab.ts [RUNS]` measures every case in the lab, and stores the outcomes.
+ */
 import { writeFileSync } from 'node:fs';
 import { inParallel } from '../../scripts/shared/in-parallel.ts';
 import { today } from '../../scripts/shared/measuring.ts';

@@ -1,4 +1,6 @@
-/** `node bench/speed/scripts/serve.ts [ROUNDS]` times the start of `serve`, and what its relay adds. */
+/**
+ * `node bench/speed/scripts/serve.ts [ROUNDS]` times the start of `serve`, and what its relay adds.
+ */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

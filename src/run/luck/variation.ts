@@ -1,6 +1,6 @@
 /**
- * Estimates the values that other seeds would give a metric. `validation/luck` scores the result. The
- * constants were tuned on its draws 2 and 4, so only other draws can validate them.
+ * Estimates the values that other seeds would give a metric. `validation/luck` scores the result.
+ * The constants were tuned on its draws 2 and 4, so only other draws can validate them.
  */
 import { toSeconds } from '../../kernel/time.ts';
 import { quantileOf, SUFFIXES } from '../../measure/family.ts';

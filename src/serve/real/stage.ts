@@ -1,4 +1,6 @@
-/** What each cluster of a drill hands on to the next: the sandbox with the healthy data, and ports. */
+/**
+ * What each cluster of a drill hands on to the next: the sandbox with the healthy data, and ports.
+ */
 import { findInstallation } from './installation.ts';
 import { Sandbox } from './sandbox.ts';
 

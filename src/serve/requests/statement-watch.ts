@@ -72,7 +72,9 @@ export class StatementWatch {
     this.left = trap?.statement.occurrence ?? 0;
   }
 
-  /** Notes a statement that is about to reach a server. Returns the trap that it springs, if any. */
+  /**
+   * Notes a statement that is about to reach a server. Returns the trap that it springs, if any.
+   */
   sent(step: Step): Trap | null {
     return this.awaitsCommit ? null : this.spring(step);
   }

@@ -27,7 +27,9 @@ const REPEATS = { count: 16, time: 60 * SECOND, timeOfKind: 15 * SECOND } as con
 /** Stalls overlap if there are more of them than this, until the application has timed out. */
 const MOST_WAVES = 10;
 const TRIES = 3;
-/** The healthy requests after a row: enough to use each connection of a pool, within these limits. */
+/**
+ * The healthy requests after a row: enough to use each connection of a pool, within these limits.
+ */
 const HEALTHY = { perSession: 2, least: 3, most: 32 } as const;
 
 export class Sweeper {

@@ -1,4 +1,6 @@
-/** Finds the scenario that each YAML example stands for. `scripts/guides/README.md` has the rules. */
+/**
+ * Finds the scenario that each YAML example stands for. `scripts/guides/README.md` has the rules.
+ */
 import type { Tokens } from 'marked';
 import { isMap, parseDocument, type YAMLMap } from 'yaml';
 

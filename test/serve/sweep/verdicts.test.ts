@@ -94,7 +94,7 @@ test.for([
   expect(rows.get('sweep').harm).toContain('no replay could name the fault');
 });
 
-test('a batch that only repeats a harm needs no replay, and its last row stays undecided', async () => {
+test('a batch that repeats a harm needs no replay, and its last row is undecided', async () => {
   const dies = (met) => met.includes('b') || met.includes('e');
   const endEarly = (batch, mayEndEarly) =>
     mayEndEarly && batch.suspects.length > 0 ? { ...batch, repeats: 'b' } : batch;

@@ -8,8 +8,8 @@ import { medianError, nameOf, rankedPairs, type Scored, worstFactor } from './sc
 /** The section is the last of the report, and starts with this line. */
 export const CLOUD_HEADING = '## Published cloud results\n';
 
-const METHOD = `\`npm run validate:fidelity -- --cloud\` rewrites this section alone. It replays published
-benchmarks with the default costs and scheduler, one seed each, and generates
+const METHOD = `\`npm run validate:fidelity -- --cloud\` rewrites this section alone. It replays
+published benchmarks with the default costs and scheduler, one seed each, and generates
 \`src/measure/published-errors.json\`. A point that has not been recorded yet is left out.
 A publisher is **fitted** if any of its results guided the model, and **held out** otherwise. The
 held-out points and their assumptions were chosen before they were simulated.

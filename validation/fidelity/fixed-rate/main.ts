@@ -1,6 +1,6 @@
 /**
- * `npm run validate:fixed-rates -- [SOURCE]...`: simulates the real latencies at fixed rates again, and
- * writes reports/fixed-rates.md. It starts no server, and needs no build.
+ * `npm run validate:fixed-rates -- [SOURCE]...`: simulates the real latencies at fixed rates again,
+ * and writes reports/fixed-rates.md. It starts no server, and needs no build.
  */
 import { writeFileSync } from 'node:fs';
 import { RATE_POINTS, recordSources, scoredPoints } from './record.ts';

@@ -1,6 +1,6 @@
 /**
- * `node validation/fidelity/guard/main.ts [PREFIX]...`: records the errors of the guarded points, or
- * of those whose names start with a prefix. It adds and lowers errors, and never raises one. The
+ * `node validation/fidelity/guard/main.ts [PREFIX]...`: records the errors of the guarded points,
+ * or of those whose names start with a prefix. It adds and lowers errors, and never raises one. The
  * exit status is 1 if an error has grown beyond its noise, and 2 for an unknown prefix.
  */
 import { writeFileSync } from 'node:fs';

@@ -7,7 +7,8 @@ import { chosen } from '../twin/options.ts';
 import { programNames } from './program.ts';
 
 export const PROGRAMS_USAGE =
-  'npm run validate:fidelity -- --programs [--program NAMES] [--keep DIR | --from DIR] [--jobs N]\n' +
+  'npm run validate:fidelity -- --programs [--program NAMES] [--keep DIR | --from DIR] ' +
+  '[--jobs N]\n' +
   '                    [--steps install,sample,prediction]\n';
 
 const STEPS = ['install', 'sample', 'prediction'] as const;

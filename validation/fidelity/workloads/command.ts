@@ -1,4 +1,7 @@
-/** `npm run validate:fidelity -- --workloads`: measures workloads, or predicts their measurements again. */
+/**
+ * `npm run validate:fidelity -- --workloads`: measures workloads, or predicts their measurements
+ * again.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -43,7 +43,8 @@ ${provenance()} \`npm run validate:fidelity -- --workloads --predict\` writes th
 
 ${Map.groupBy(all, ({ name }) => name).size} workloads ran on PostgreSQL ${listed('postgres')}, on \
 ${listed('measuredOn')}. Each of the ${all.length} runs covers a checkpoint cycle, and
-autovacuum ran in ${vacuumed}. validation/fidelity/workloads/README.md has the method and its limits.
+autovacuum ran in ${vacuumed}. validation/fidelity/workloads/README.md has the method and its
+limits.
 Each first prediction was made before its measurement, but most already had corrections from other
 runs. The model was corrected on these workloads, so expect larger errors for a new one.
 
