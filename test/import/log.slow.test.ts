@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { readSources } from '../../src/cli/import/sources.ts';
 import { Draft } from '../../src/import/draft.ts';
@@ -140,6 +140,8 @@ describe('formats', () => {
     const stored = [
       text,
       gzipSync(text),
+      zstdCompressSync(text),
+      Buffer.concat([text.slice(0, 99), text.slice(99)].map((part) => zstdCompressSync(part))),
       `\uFEFF${text.replaceAll('\n', '\r\n')}`,
       Buffer.from(`\uFEFF${text}`, 'utf16le'),
       Buffer.concat([Buffer.from([0xe9, 0xff]), Buffer.from(`the end of a "line\n${text}`)]),
@@ -157,11 +159,11 @@ describe('formats', () => {
     expect((await read(readSources(work.path('log')))).shown).toEqual(EXPECTED);
   });
 
-  test('a damaged archive is read as far as it goes', async () => {
-    const many = Array.from({ length: 3000 }, (_, at) => timed(7, `SELECT ${at}`));
-    const cut = gzipSync(stderr(many)).subarray(0, -100);
-    const { all, notes } = await read(readSources(work.write('cut.gz', cut)));
-    expect(all.length).toBeGreaterThan(2000);
+  test.each([gzipSync, zstdCompressSync])('%o, cut off, is read in part', async (pack) => {
+    const many = Array.from({ length: 6000 }, (_, at) => timed(7, `SELECT ${at}`));
+    const cut = pack(stderr(many)).subarray(0, -100);
+    const { all, notes } = await read(readSources(work.write('cut', cut)));
+    expect(all.length).toBeGreaterThan(4000);
     expect(notes).toContain('could be read only in part');
   });
 

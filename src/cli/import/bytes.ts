@@ -1,7 +1,7 @@
 /** Reads a source of `pgherd import` from its start, so that a log need not fit into memory. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
-import { constants, createGunzip, gunzipSync } from 'node:zlib';
+import * as zlib from 'node:zlib';
 import { getBOMEncoding, legacyHookDecode, TextDecoder } from '@exodus/bytes/encoding-lite.js';
 import { HEAD } from '../../import/log/formats.ts';
 
@@ -16,6 +16,25 @@ const UNPACKERS: readonly (readonly [RegExp, string])[] = [
   [/^04224d18/, 'unlz4'],
   [/^504b0304/, 'unzip'],
 ];
+
+/** The formats in which a log may stay, by their unpacker. `finishFlush` allows a mere start. */
+const CODECS = new Map([
+  [
+    'gunzip',
+    { sync: zlib.gunzipSync, stream: zlib.createGunzip, finishFlush: zlib.constants.Z_SYNC_FLUSH },
+  ],
+  [
+    'unzstd',
+    {
+      sync: zlib.zstdDecompressSync,
+      stream: zlib.createZstdDecompress,
+      finishFlush: zlib.constants.ZSTD_e_flush,
+    },
+  ],
+]);
+
+/** Bounds the memory for a source's start, since a byte of zstd can unpack to 32 kB. */
+const MOST_START_BYTES = 64 * 1024 * 1024;
 
 /** A file or a pipe whose first bytes have been read. */
 export class SourceBytes {
@@ -40,19 +59,17 @@ export class SourceBytes {
     return UNPACKERS.find(([magic]) => magic.test(start))?.[1];
   }
 
-  private get isGzipped(): boolean {
-    return this.unpacker === 'gunzip';
-  }
-
-  /** The start of the text, unzipped if need be; empty if that fails. */
+  /** The start of the text, unpacked if need be; empty if that fails. */
   start(): string {
-    if (!this.isGzipped) return legacyHookDecode(this.head);
+    const codec = CODECS.get(this.unpacker ?? '');
+    if (!codec) return legacyHookDecode(this.head);
+    const options = { finishFlush: codec.finishFlush, maxOutputLength: MOST_START_BYTES };
     try {
-      const options = { finishFlush: constants.Z_SYNC_FLUSH };
-      // A byte unzips to about a thousand at most.
-      return legacyHookDecode(
-        gunzipSync(this.head.subarray(0, 16 * 1024), options).subarray(0, HEAD),
-      );
+      for (let bytes = 1024; ; bytes *= 2) {
+        const text = codec.sync(this.head.subarray(0, bytes), options);
+        if (text.length >= HEAD || bytes >= this.head.length)
+          return legacyHookDecode(text.subarray(0, HEAD));
+      }
     } catch {
       return '';
     }
@@ -70,10 +87,11 @@ export class SourceBytes {
     return legacyHookDecode(Buffer.concat(chunks));
   }
 
-  /** The whole text in UTF-8, unzipped if need be. */
+  /** The whole text in UTF-8, unpacked if need be. */
   async *stream(): AsyncGenerator<Uint8Array> {
-    const chunks: AsyncIterable<Buffer> | Iterable<Buffer> = this.isGzipped
-      ? pipeline(Readable.from(this.stored()), createGunzip({ chunkSize: CHUNK }), () => {})
+    const codec = CODECS.get(this.unpacker ?? '');
+    const chunks: AsyncIterable<Buffer> | Iterable<Buffer> = codec
+      ? pipeline(Readable.from(this.stored()), codec.stream({ chunkSize: CHUNK }), () => {})
       : this.stored();
     let decoder: InstanceType<typeof TextDecoder> | undefined;
     for await (const chunk of chunks) {
