@@ -9,6 +9,9 @@ import { plannerLibraries } from './planner-libraries.ts';
 
 const root = fileURLToPath(ROOT);
 
+/** `docs/install.md` names these, and `lib` in `tsconfig.json` lists what all of them have. */
+const OLDEST_BROWSERS = ['chrome145', 'edge145', 'firefox144', 'safari26.2'];
+
 /** Several sections of the site name the same worker, which is bundled only once. */
 const bundles = new Map<string, ReadonlyMap<string, string>>();
 
@@ -23,7 +26,7 @@ export async function bundleForBrowser(entry: string): Promise<ReadonlyMap<strin
     bundle: true,
     minify: true,
     format: 'iife',
-    target: 'es2022',
+    target: OLDEST_BROWSERS,
     metafile: true,
     plugins: [englishOnly, plannerLibraries],
   });
