@@ -14,7 +14,7 @@ export function databaseOf(scenario: Scenario, { primary }: ServerSpec): Databas
   const database = new Database(
     tables.map((table) => {
       const isFrozen = isYoung && (table.isFrozen ?? true);
-      return Object.assign({}, table, { isFrozen, rows: copied(table.name) ? 0 : table.rows });
+      return { ...table, isFrozen, rows: copied(table.name) ? 0 : table.rows };
     }),
   );
   database.nextXid += xidAge;

@@ -141,7 +141,5 @@ export function tableKey(schema: string | undefined, name: string): string {
 
 /** The figures of a table, created empty if no source has named it yet. */
 export function figuresOf({ tables }: ImportedWorkload, key: string): TableFigures {
-  const figures = tables.get(key) ?? { rows: null, columns: new Map() };
-  tables.set(key, figures);
-  return figures;
+  return tables.getOrInsert(key, { rows: null, columns: new Map() });
 }

@@ -75,16 +75,10 @@ export class LongTransactions {
 
   /** Returns the backends by client group, oldest first. Waiting commits are left out. */
   private longOn({ server }: Instance): Map<number, Backend[]> {
-    const groups = new Map<number, Backend[]>();
     const long = [...server.backends]
       .filter((each) => this.isLong(each) && !each.transaction.hasCommitted)
       .sort((a, b) => a.transaction.startedAt - b.transaction.startedAt);
-    for (const backend of long) {
-      const group = this.groupOf[backend.transaction.session]!;
-      if (!groups.has(group)) groups.set(group, []);
-      groups.get(group)!.push(backend);
-    }
-    return groups;
+    return Map.groupBy(long, ({ transaction }) => this.groupOf[transaction.session]!);
   }
 
   private isLong(backend: Backend): boolean {

@@ -36,8 +36,7 @@ export function packScenario(runs: readonly Run[], plans: PackedScenario['plans'
   const indexes = new Map<string, number>();
   const indexOf = (section: unknown) => {
     const text = JSON.stringify(section, masked);
-    if (!indexes.has(text)) indexes.set(text, indexes.size);
-    return indexes.get(text)!;
+    return indexes.getOrInsert(text, indexes.size);
   };
   const variants = runs.map((run) => ({
     name: run.variant,

@@ -105,8 +105,7 @@ export function mainResultTable(
 }
 
 function cachedWithDerived(run: RunResult): RunResult {
-  if (!WITH_DERIVED.has(run)) WITH_DERIVED.set(run, withDerived(run));
-  return WITH_DERIVED.get(run)!;
+  return WITH_DERIVED.getOrInsertComputed(run, () => withDerived(run));
 }
 
 /** Returns the figures of each period. A run without faults or downtime is all normal running. */

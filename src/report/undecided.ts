@@ -14,8 +14,7 @@ export function undecidedOf({ runs, configurations }: Report): ReportedRequireme
   for (const variant of new Set(runs.map((run) => run.variant))) {
     const scenario = configurations?.get(variant)?.scenario;
     for (const each of scenario ? undecidedByRun(scenario) : []) {
-      if (!byText.has(each.text)) byText.set(each.text, { ...each, variants: [] });
-      byText.get(each.text)!.variants.push(variant);
+      byText.getOrInsert(each.text, { ...each, variants: [] }).variants.push(variant);
     }
   }
   return [...byText.values()];

@@ -18,9 +18,7 @@ const loaded = new Map<string, Promise<AgentScripts>>();
 export function loadAgentFile(file: string): Promise<AgentScripts> {
   const path = resolve(file);
   noteRead(path);
-  const scripts = loaded.get(path) ?? importScripts(file, path);
-  loaded.set(path, scripts);
-  return scripts;
+  return loaded.getOrInsertComputed(path, () => importScripts(file, path));
 }
 
 async function importScripts(file: string, path: string): Promise<AgentScripts> {

@@ -25,9 +25,7 @@ export function filesOf(
   return (name) => {
     source.files ??= new Map();
     if (source.sealed) return source.files.get(name) ?? { ok: false, why: `${name}: was not sent` };
-    const read = source.files.get(name) ?? readBeside(source.file, name);
-    source.files.set(name, read);
-    return read;
+    return source.files.getOrInsertComputed(name, () => readBeside(source.file, name));
   };
 }
 

@@ -36,7 +36,7 @@ class ThreadPool {
   private readonly watches: { stop(): void }[] = [];
   private next = 0;
   private stopped = false;
-  private finish: () => void = () => {};
+  private readonly finished = Promise.withResolvers<void>();
 
   constructor(entry: URL, job: Job, hooks: ExecutionHooks, idle: Worker[]) {
     this.entry = entry;
@@ -46,15 +46,12 @@ class ThreadPool {
   }
 
   async work(): Promise<TaskOutcome[]> {
-    const finished = new Promise<void>((resolve) => {
-      this.finish = resolve;
-    });
-    const abort = () => this.finish();
+    const abort = () => this.finished.resolve();
     this.hooks.signal.addEventListener('abort', abort, { once: true });
     const size = Math.min(this.job.jobs, this.job.tasks.length);
     for (let i = 0; i < size; i++) this.hire();
-    if (this.hooks.signal.aborted || size === 0) this.finish();
-    await finished;
+    if (this.hooks.signal.aborted || size === 0) this.finished.resolve();
+    await this.finished.promise;
     this.hooks.signal.removeEventListener('abort', abort);
     this.stopped = true;
     await this.dismiss();
@@ -100,7 +97,7 @@ class ThreadPool {
     };
     const release = () => {
       worker.off('message', onMessage).off('error', onError);
-      if (this.busy.size === 0) this.finish();
+      if (this.busy.size === 0) this.finished.resolve();
     };
     worker.on('message', onMessage).on('error', onError);
     this.workers.add(worker);

@@ -67,9 +67,7 @@ function openProject(folder: string, read: Read): Project {
     paths,
     shortName,
     read(path) {
-      const file = files.get(path) ?? read(join(folder, shortName(path)));
-      files.set(path, file);
-      return file;
+      return files.getOrInsertComputed(path, () => read(join(folder, shortName(path))));
     },
   };
 }

@@ -72,8 +72,7 @@ function judge(answer: Answer, attempts: Map<string, Attempt>): Pick<Mark, 'resu
   if (!answer.ok) return { result: 'not read', remark: answer.why };
   const { exercise, changes, ignored } = answer;
   const key = JSON.stringify([exercise.id, changes]);
-  const tried = attempts.get(key) ?? attempt(exercise, changes);
-  attempts.set(key, tried);
+  const tried = attempts.getOrInsertComputed(key, () => attempt(exercise, changes));
   const names = ignored.map((each) => each.slice(0, SHOWN.characters));
   const others = names.length > 0 ? `ignored other changes to ${listOf(names, SHOWN.changes)}` : '';
   return { result: tried.standing, remark: [tried.why, others].filter(Boolean).join('; ') };

@@ -99,8 +99,7 @@ function layerFactory(
 function sidecars(start: StartLayer): Address {
   const started = new Map<Host, Target>();
   const lookUp = (host: Host) => {
-    if (!started.has(host)) started.set(host, start(`hosts/${host.name}`, host));
-    return started.get(host)!;
+    return started.getOrInsertComputed(host, () => start(`hosts/${host.name}`, host));
   };
   return { lookUp, connected() {}, leadsSince: () => null };
 }

@@ -74,8 +74,7 @@ export class Symmetry {
   /** Names a server's cluster. Clusters with symmetric primaries share the name. */
   clusterOf({ primary }: Server): string {
     const signature = JSON.stringify(this.ofServer(this.scenario.servers.get(primary)!));
-    if (!this.clusters.has(signature)) this.clusters.set(signature, primary);
-    return this.clusters.get(signature)!;
+    return this.clusters.getOrInsert(signature, primary);
   }
 
   /** Returns null for a zone that holds no part of the database. */

@@ -36,8 +36,7 @@ export const pooler: Addition = {
       throw new CannotWire('+pooler finds no client that connects directly to one cluster');
     const pooled = new Map<string, string>();
     const pool = (target: string) => {
-      if (!pooled.has(target)) pooled.set(target, wiring.pool(target));
-      return pooled.get(target)!;
+      return pooled.getOrInsertComputed(target, () => wiring.pool(target));
     };
     for (const connection of direct) {
       const { owner, key } = connection;

@@ -42,7 +42,5 @@ export function differInEnvironment(a: string, b: string): boolean {
 
 /** Splits items into the groups with equal keys, in order of first appearance. */
 export function groupsBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return [...groups.values()];
+  return [...Map.groupBy(items, keyOf).values()];
 }

@@ -40,14 +40,12 @@ export function isMigration({ name, folder }: SourceFile): boolean {
 
 /** Groups SQL files by folder. Any file that is not a migration is a series of its own. */
 export function seriesOf(files: readonly SourceFile[], notes: Notes): Series[] {
-  const groups = new Map<string | SourceFile, SourceFile[]>();
-  for (const file of files) {
+  const groups = Map.groupBy(files, (file) => {
     const own = isMigration(file) ? migrationName(file.name) : null;
     // Flyway merges all its locations into one order.
     const folder = own?.tool === 'Flyway' ? '' : (file.folder ?? (own ? own.parent || '.' : file));
-    const key = isProject(file) ? file : folder;
-    groups.set(key, [...(groups.get(key) ?? []), file]);
-  }
+    return isProject(file) ? file : folder;
+  });
   const flywayFolders = new Set(groups.get('')?.map(({ folder }) => folder));
   return [...groups].flatMap(([key, members]) => {
     const [first] = members as [SourceFile];

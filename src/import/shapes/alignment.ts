@@ -40,12 +40,7 @@ function alike<Key>(sequences: readonly Sequence<Key>[]): Sequence<Key>[][] {
   const numbers = new Map<string | Loop, number>();
   const numberOf = (run: Run) =>
     numbers.get(symbolOf(run)) ?? numbers.set(symbolOf(run), numbers.size).size - 1;
-  const groups = new Map<string, Sequence<Key>[]>();
-  for (const sequence of sequences) {
-    const key = sequence[1].map(numberOf).join();
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(sequence);
-  }
+  const groups = Map.groupBy(sequences, (sequence) => sequence[1].map(numberOf).join());
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 

@@ -31,11 +31,7 @@ export function examplesOf(
   statements: readonly Statement[],
   schema: SchemaOutline,
 ): Example[] {
-  const byKey = new Map<string, Statement[]>();
-  for (const statement of statements) {
-    const key = statementKey(statement.query);
-    byKey.set(key, [...(byKey.get(key) ?? []), statement]);
-  }
+  const byKey = Map.groupBy(statements, ({ query }) => statementKey(query));
   const known = new Map<Text, Omit<Step, 'logged'> | null>();
   const match = (text: Text) => {
     const statement = text.kind === 'work' ? nearest(byKey.get(text.key) ?? [], text) : null;
@@ -44,8 +40,7 @@ export function examplesOf(
   };
   return sample.transactions().flatMap(({ transaction, weight }) => {
     const steps = transaction.statements.flatMap((logged) => {
-      if (!known.has(logged.text)) known.set(logged.text, match(logged.text));
-      const found = known.get(logged.text);
+      const found = known.getOrInsertComputed(logged.text, () => match(logged.text));
       return found ? [{ sql: found.sql, statement: found.statement, logged }] : [];
     });
     if (!steps.some(({ statement }) => statement !== null)) return [];

@@ -99,8 +99,7 @@ export class TransactionSample implements TransactionSink {
 
   private stratumOf(hash: number): Stratum {
     const key = this.strata.size < MAX_STRATA || this.strata.has(hash) ? hash : 0;
-    if (!this.strata.has(key)) this.strata.set(key, { share: 1, seen: 0, size: 0, kept: [] });
-    return this.strata.get(key)!;
+    return this.strata.getOrInsert(key, { share: 1, seen: 0, size: 0, kept: [] });
   }
 
   private halveLargest(): void {

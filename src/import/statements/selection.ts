@@ -85,8 +85,7 @@ export function selectStatements(
   const work = new Map<string, Statement>();
   const leftOut = new Map<string, StatementCounters[]>();
   const leave = (reason: string, statement: StatementCounters) => {
-    if (!leftOut.has(reason)) leftOut.set(reason, []);
-    leftOut.get(reason)!.push(statement);
+    leftOut.getOrInsert(reason, []).push(statement);
   };
   const settings = new Map<string, CountedSetting>();
   const lockCommands: LockCommand[] = [];

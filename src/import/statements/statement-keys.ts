@@ -115,9 +115,7 @@ function changesByKey({ kind, uses, isClaim }: StatementKeys): boolean {
 }
 
 export function keysOf(sql: string, schema: SchemaOutline): StatementKeys {
-  const keys = schema.keyCache.get(sql) ?? readKeys(sql, schema);
-  schema.keyCache.set(sql, keys);
-  return keys;
+  return schema.keyCache.getOrInsertComputed(sql, () => readKeys(sql, schema));
 }
 
 function readKeys(sql: string, schema: SchemaOutline): StatementKeys {

@@ -3,12 +3,7 @@ import { type Estimate, estimate, pairedDifference } from './estimates.ts';
 
 /** Summarizes runs over several seeds: one entry per variant, in order of first appearance. */
 export function summarize(runs: readonly RunResult[], baseVariant = 'base'): VariantSummary[] {
-  const byVariant = new Map<string, RunResult[]>();
-  for (const run of runs) {
-    const known = byVariant.get(run.variant);
-    if (known) known.push(run);
-    else byVariant.set(run.variant, [run]);
-  }
+  const byVariant = Map.groupBy(runs, ({ variant }) => variant);
   const base = byVariant.get(baseVariant);
   return [...byVariant.values()].map((own) => summarizeVariant(own, base));
 }

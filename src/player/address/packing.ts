@@ -33,9 +33,8 @@ const TOO_NEW: Unpacked = {
 export function packText(text: string): string | null {
   const bytes = new TextEncoder().encode(text);
   if (bytes.length > MOST_TEXT_BYTES) return null;
-  const all = [...checksumOf(bytes), ...deflateSync(bytes, { level: 9 })];
-  const base64 = btoa(all.map((byte) => String.fromCharCode(byte)).join(''));
-  return MARK + base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  const all = Uint8Array.from([...checksumOf(bytes), ...deflateSync(bytes, { level: 9 })]);
+  return MARK + all.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 /** Unpacks a word that anyone may have written. It never throws, and its work is bounded. */
@@ -43,8 +42,7 @@ export function unpackText(packed: string): Unpacked {
   if (!packed.startsWith(MARK)) return /^[2-9]\./.test(packed) ? TOO_NEW : DAMAGED;
   if (packed.length > 2 * MOST_TEXT_BYTES) return TOO_LARGE;
   try {
-    const base64 = packed.slice(MARK.length).replaceAll('-', '+').replaceAll('_', '/');
-    const all = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+    const all = Uint8Array.fromBase64(packed.slice(MARK.length), { alphabet: 'base64url' });
     const bytes = inflated(all.subarray(CHECKSUM_BYTES));
     if (bytes === null) return TOO_LARGE;
     if (checksumOf(bytes).some((byte, i) => byte !== all[i])) return DAMAGED;

@@ -31,8 +31,7 @@ export async function setUpDatabase(setup: DatabaseSetup | null): Promise<void> 
       }
 
       sent = sql.startsWith('BEGIN') ? 0 : sent + sql.length;
-      const query = names.get(allowance) ?? `${clock} ${sent} ${sql}`;
-      names.set(allowance, query);
+      const query = names.getOrInsertComputed(allowance, () => `${clock} ${sent} ${sql}`);
       if (overdue.has(query) || allowance.milliseconds <= 0) {
         // A later request gets a new attempt.
         setTimeout(() => overdue.clear());

@@ -147,8 +147,7 @@ export class WalLanes {
 
   private isRecent(range: readonly Lsn[]): boolean {
     const { now } = this.world.sim;
-    const since = this.seen.get(range.join()) ?? now;
-    this.seen.set(range.join(), since);
+    const since = this.seen.getOrInsert(range.join(), now);
     return now - since < INCIDENT_TIME;
   }
 }

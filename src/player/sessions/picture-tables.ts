@@ -37,8 +37,7 @@ const COPIES = new WeakMap<Server, ServerRows>();
 
 /** Returns a private copy of a server's tables, because reading its own makes them catch up. */
 export function copyRows(server: Server): ServerRows {
-  if (!COPIES.has(server)) COPIES.set(server, new ServerRows(server));
-  return COPIES.get(server)!;
+  return COPIES.getOrInsertComputed(server, () => new ServerRows(server));
 }
 
 /** Returns the tables of each server. */
@@ -71,12 +70,8 @@ function readTables(server: Server, previous: ServerPicture | undefined): TableC
   return tables
     .filter(({ shape }) => !shape.view)
     .map((table) => {
-      const rows = new Map<number, StoredVersion[]>();
-      for (const page of table.file.pages)
-        for (const version of page.versions) {
-          if (!rows.has(version.row)) rows.set(version.row, []);
-          rows.get(version.row)!.push(version);
-        }
+      const versions = table.file.pages.flatMap((page) => page.versions);
+      const rows = Map.groupBy(versions, ({ row }) => row);
       const shown = previous?.tables.find(({ name }) => name === table.shape.name)?.versions ?? [];
       return { server, table, rows, before: shown.filter(({ status }) => status !== 'removed') };
     });

@@ -28,8 +28,7 @@ export function marksOf(runs: readonly NamedRun[]): Mark[] {
   for (const { name, run } of runs) {
     for (const mark of marksOfRun(run)) {
       const key = JSON.stringify(mark);
-      if (!seen.has(key)) seen.set(key, { mark, variants: new Set() });
-      seen.get(key)!.variants.add(name);
+      seen.getOrInsert(key, { mark, variants: new Set() }).variants.add(name);
     }
   }
   return [...seen.values()]

@@ -14,8 +14,7 @@ export function pack(section: Section): string {
     if (key === 'y') return value.map((y) => y && significant(y, DIGITS));
     if (key !== 'x') return value;
     const text = JSON.stringify(value);
-    if (!indexes.has(text)) indexes.set(text, indexes.size);
-    return indexes.get(text);
+    return indexes.getOrInsert(text, indexes.size);
   });
   return `{"xs":[${[...indexes.keys()].join()}],"section":${body}}`.replaceAll('<', '\\u003c');
 }

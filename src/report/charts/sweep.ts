@@ -136,13 +136,9 @@ function axisOf({ path, positions, isNumeric }: Parameter): XAxis {
 }
 
 function groupsOf(columns: readonly Column[], others: readonly Parameter[]): [string, Column[]][] {
-  const groups = new Map<string, Column[]>();
-  for (const column of columns) {
-    const name = others
-      .map(({ path }) => `${path.split('.').at(-1)} = ${textOf(column.runs[0]!, path)}`)
-      .join(', ');
-    groups.set(name, [...(groups.get(name) ?? []), column]);
-  }
+  const groups = Map.groupBy(columns, ({ runs }) =>
+    others.map(({ path }) => `${path.split('.').at(-1)} = ${textOf(runs[0]!, path)}`).join(', '),
+  );
   return [...groups];
 }
 

@@ -34,16 +34,9 @@ const PART_OF: Readonly<Record<CostCategory, Label>> = {
 
 /** Joins the items that differ only in their subject and quantity, such as equal servers. */
 export function mergeItems(bill: readonly BillItem[]): BillItem[] {
-  const groups = new Map<string, BillItem[]>();
-  for (const each of bill) {
-    const key = JSON.stringify({
-      ...each,
-      subject: '',
-      quantity: 0,
-      monthly: each.monthly === null,
-    });
-    groups.set(key, [...(groups.get(key) ?? []), each]);
-  }
+  const groups = Map.groupBy(bill, (each) =>
+    JSON.stringify({ ...each, subject: '', quantity: 0, monthly: each.monthly === null }),
+  );
   return [...groups.values()].map((items) => {
     const sum = (key: 'quantity' | 'monthly') =>
       items.reduce((total, each) => total + (each[key] ?? 0), 0);

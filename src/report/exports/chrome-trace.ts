@@ -69,8 +69,7 @@ export class ChromeTrace {
 
   private laneAt(pid: number, track: string, at: Nanoseconds): Lane {
     const key = `${pid} ${track}`;
-    const lanes = this.tracks.get(key) ?? [];
-    this.tracks.set(key, lanes);
+    const lanes = this.tracks.getOrInsert(key, []);
     const free = lanes.find(({ end }) => end <= at);
     if (free) return free;
     const lane = { pid, tid: ++this.lastId, end: 0 };

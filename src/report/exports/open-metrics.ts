@@ -20,8 +20,7 @@ export function renderOpenMetrics(report: Report, startSeconds = DEFAULT_START_S
       ...(run.estimated ? { estimated: 'true' } : {}),
     };
     for (const series of [...(run.recording?.scrapes ?? []), ...chartedSeries(run)]) {
-      if (!byFamily.has(series.name)) byFamily.set(series.name, []);
-      byFamily.get(series.name)!.push(samplesOf(series, shared, startSeconds));
+      byFamily.getOrInsert(series.name, []).push(samplesOf(series, shared, startSeconds));
     }
   }
   const names = [...byFamily.keys()].sort();

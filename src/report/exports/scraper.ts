@@ -79,8 +79,7 @@ export class Scraper {
   /** Records a value. Values with equal labels in one scrape add up, or keep the longest age. */
   private put(name: FamilyName, labels: Labels, seconds: number, value: number): void {
     const key = name + JSON.stringify(labels);
-    const series = this.series.get(key) ?? { name, labels, t: [], v: [] };
-    this.series.set(key, series);
+    const series = this.series.getOrInsert(key, { name, labels, t: [], v: [] });
     const { t, v } = series;
     if (t.at(-1) !== seconds) {
       t.push(seconds);

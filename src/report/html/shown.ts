@@ -19,11 +19,7 @@ export interface Shown {
 const MOST_DETAILED = 12;
 
 export function shownOf(all: readonly RunResult[]): Shown[] {
-  const byVariant = new Map<string, RunResult[]>();
-  for (const run of all) {
-    if (!byVariant.has(run.variant)) byVariant.set(run.variant, []);
-    byVariant.get(run.variant)!.push(run);
-  }
+  const byVariant = Map.groupBy(all, ({ variant }) => variant);
   const names = pointNames([...byVariant.keys()]);
   const hasColours = names.length > 1 && names.length <= SERIES.length;
   return [...byVariant.values()].map((runs, i) => {

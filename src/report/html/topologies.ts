@@ -19,10 +19,8 @@ export function topologies(shown: readonly Shown[], { configurations }: Report):
     if (scenario === undefined) continue;
     const topology = topologyOf(scenario);
     const key = JSON.stringify(topology);
-    const body = laidOut.get(key) ?? scrolling(topologySvg(topology));
-    laidOut.set(key, body);
-    if (!drawings.has(body.text)) drawings.set(body.text, { names: [], body });
-    drawings.get(body.text)!.names.push(name);
+    const body = laidOut.getOrInsertComputed(key, () => scrolling(topologySvg(topology)));
+    drawings.getOrInsert(body.text, { names: [], body }).names.push(name);
   }
   const parts = within(MOST_BYTES, [...drawings.values()].slice(0, MOST_DRAWINGS));
   if (parts.length === 0) return null;

@@ -129,12 +129,7 @@ export function eventLines(run: RunResult, style: Style): string[] {
 
 /** Collapses a frequently repeated event into its first occurrence and a count. */
 export function withoutRepetitions(events: readonly RunEvent[]): readonly RunEvent[] {
-  const alike = new Map<string, RunEvent[]>();
-  for (const event of events) {
-    const same = alike.get(event.text);
-    if (same) same.push(event);
-    else alike.set(event.text, [event]);
-  }
+  const alike = Map.groupBy(events, ({ text }) => text);
   return events.flatMap((event) => {
     const same = alike.get(event.text)!;
     if (same.length <= MOST_REPEATED || event.kind.startsWith('fault')) return [event];

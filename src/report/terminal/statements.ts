@@ -15,9 +15,7 @@ const INDENT = 13;
 
 /** Renders the costliest statements, each summed over the servers that ran it. */
 export function statementLines({ statements = [] }: RunResult, style: Style): string[] {
-  const byQuery = new Map<string, typeof statements>();
-  for (const each of statements)
-    byQuery.set(each.query, [...(byQuery.get(each.query) ?? []), each]);
+  const byQuery = Map.groupBy(statements, ({ query }) => query);
   const total = sum(statements, timeInServer);
   const costliest = [...byQuery]
     .map(([query, parts]) => ({ query, parts, time: sum(parts, timeInServer) }))

@@ -11,9 +11,9 @@ export function collapse(
   scenario: Scenario,
 ): { nodes: TopologyNode[]; edges: TopologyEdge[] } {
   const shown = new Map(nodes.map((node) => [node.id, node]));
-  for (const group of groupedBy(nodes, (node) => groupOf(node, scenario))) {
+  for (const group of Map.groupBy(nodes, (node) => groupOf(node, scenario)).values()) {
     if (group.length <= LARGEST_GROUP) continue;
-    for (const members of groupedBy(group, ({ zone }) => zone)) {
+    for (const members of Map.groupBy(group, ({ zone }) => zone).values()) {
       const node = members.length > 1 ? merged(members) : members[0]!;
       for (const { id } of members) shown.set(id, node);
     }
@@ -44,14 +44,4 @@ function merged(members: readonly TopologyNode[]): TopologyNode {
     members: members.map(({ id }) => id),
     hosts: members.flatMap(({ hosts }) => hosts),
   };
-}
-
-function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(item);
-  }
-  return [...groups.values()];
 }

@@ -29,8 +29,7 @@ const UNITS = new Map<string, Unit>();
 
 /** Returns the unit of a metric, of one that is named without its suffix, or of an expression. */
 export function unitOf(metric: string): Unit {
-  if (!UNITS.has(metric)) UNITS.set(metric, declaredUnit(metric));
-  return UNITS.get(metric)!;
+  return UNITS.getOrInsertComputed(metric, () => declaredUnit(metric));
 }
 
 function declaredUnit(metric: string): Unit {

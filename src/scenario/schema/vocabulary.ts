@@ -181,6 +181,5 @@ const vocabularies = new WeakMap<z.ZodType, Vocabulary>();
 /** Returns the vocabulary of a catalog. */
 export function vocabularyOf(catalog: { schema: z.ZodType; synonyms?: Synonyms }): Vocabulary {
   const { schema, synonyms = {} } = catalog;
-  if (!vocabularies.has(schema)) vocabularies.set(schema, new Vocabulary(schema, synonyms));
-  return vocabularies.get(schema)!;
+  return vocabularies.getOrInsertComputed(schema, () => new Vocabulary(schema, synonyms));
 }

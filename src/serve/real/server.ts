@@ -234,8 +234,7 @@ export class RealServer {
   async read(database: string, text: string, values: unknown[] = []): Promise<unknown[][]> {
     if (this.running === null) throw new Error(`${this.name} is not running`);
     const { pools } = this.running;
-    const pool = pools.get(database) ?? this.openPool(database);
-    pools.set(database, pool);
+    const pool = pools.getOrInsertComputed(database, () => this.openPool(database));
     return (await pool.query({ text, values, rowMode: 'array' })).rows;
   }
 

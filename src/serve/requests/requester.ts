@@ -58,7 +58,7 @@ export class Requester {
     this.sent.push(request);
     this.open.set(request, abort);
 
-    new Promise((resolve) => resolve(this.send(token, abort.signal))).then(
+    Promise.try(() => this.send(token, abort.signal)).then(
       (answer) => this.end(request, answer === false ? 'failed' : 'succeeded'),
       (error) => this.end(request, 'failed', error instanceof Error ? error.message : `${error}`),
     );

@@ -1,5 +1,4 @@
 /** Loads the planner's data files into the page, and unpacks them. */
-import { strToU8 } from 'fflate';
 import { loadData } from '../frame/load.ts';
 import { ARCHIVE_DATA, type Archive, type PlannerFiles, partName } from './model.ts';
 
@@ -16,7 +15,7 @@ export async function downloadFiles(
   while (names.length > 0) {
     onProgress(parts.length / archive.parts, archive.compressedBytes);
     const texts = await Promise.all(names.splice(0, PARALLEL_REQUESTS).map(loadData<string>));
-    for (const text of texts) parts.push(new Uint8Array(strToU8(atob(text), true)));
+    for (const text of texts) parts.push(Uint8Array.fromBase64(text));
   }
   const stream = new Blob(parts).stream().pipeThrough(new DecompressionStream('gzip'));
   const whole = await new Response(stream).arrayBuffer();

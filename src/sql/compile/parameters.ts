@@ -169,7 +169,7 @@ export function withMisses(
 ): BoundParameters['draw'] {
   return (environment) => {
     const findsNothing = environment.random.uniform() >= foundShare;
-    return Object.assign({}, draw?.(environment) ?? environment, { findsNothing });
+    return { ...(draw?.(environment) ?? environment), findsNothing };
   };
 }
 

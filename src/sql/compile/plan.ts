@@ -76,20 +76,11 @@ export function nodesOf(plan: PlanNode): PlanNode[] {
 export function oncePerPlan<Result>(compute: (plan: PlanNode) => Result): typeof compute {
   const known = new WeakMap<PlanNode, Result>();
   return (plan) => {
-    if (!known.has(plan)) known.set(plan, compute(plan));
-    return known.get(plan) as Result;
+    return known.getOrInsertComputed(plan, compute) as Result;
   };
 }
 
-const nodesByKind = oncePerPlan((plan) => {
-  const kinds = new Map<string, PlanNode[]>();
-  for (const node of nodesOf(plan)) {
-    const alike = kinds.get(node['Node Type']) ?? [];
-    alike.push(node);
-    kinds.set(node['Node Type'], alike);
-  }
-  return kinds;
-});
+const nodesByKind = oncePerPlan((plan) => Map.groupBy(nodesOf(plan), (node) => node['Node Type']));
 
 /** Returns those of `nodesOf` that have one `Node Type`. */
 export function nodesOfKind(plan: PlanNode, kind: string): readonly PlanNode[] {

@@ -84,12 +84,10 @@ async function replyWithin(
   worker: ServerWorker,
   seconds: number,
 ): Promise<WorkerReply | undefined> {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), seconds * 1000);
-  });
+  const late = Promise.withResolvers<undefined>();
+  const timer = setTimeout(() => late.resolve(undefined), seconds * 1000);
   try {
-    return await Promise.race([worker.receive(), late]);
+    return await Promise.race([worker.receive(), late.promise]);
   } finally {
     clearTimeout(timer);
   }

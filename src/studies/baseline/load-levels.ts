@@ -56,15 +56,12 @@ function isNear(slice: Phase, peak: Phase): boolean {
 
 /** Groups the slices in which every client group is idle, or in the same band of its load. */
 function banded(slices: readonly Phase[], highest: Phase['levels'], bands: number): Phase[][] {
-  const groups = new Map<string, Phase[]>();
-  for (const slice of slices) {
-    const key = [...slice.levels]
+  const groups = Map.groupBy(slices, ({ levels }) =>
+    [...levels]
       .map(([name, level]) => level && Math.min(bands, 1 + (bands * level) / highest.get(name)!))
       .map(Math.floor)
-      .join();
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(slice);
-  }
+      .join(),
+  );
   return [...groups.values()];
 }
 

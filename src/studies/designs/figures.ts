@@ -124,11 +124,9 @@ const REVIEWS = new WeakMap<Examined, DesignReviewRow[]>();
 function reviewIn(examined: Examined): DesignReviewRow[] {
   const { chosen, failures, confirmed } = examined;
   const simulated = confirmed ? simulatedStates(confirmed) : [];
-  const rows =
-    REVIEWS.get(examined) ??
-    failures.figures.review.map((row) => withSurvivors(row, chosen, simulated));
-  REVIEWS.set(examined, rows);
-  return rows;
+  return REVIEWS.getOrInsertComputed(examined, () =>
+    failures.figures.review.map((row) => withSurvivors(row, chosen, simulated)),
+  );
 }
 
 /** Judges a requirement on failures. To survive a loss, what is left must also carry the peak. */

@@ -205,9 +205,7 @@ export class Study implements Context {
 
   private chooseOnce(design: Named, billToBeat = Infinity): Promise<Choice> {
     const key = `${design.name} ${billToBeat}`;
-    const choice = this.choices.get(key) ?? this.chooseHardware(design, billToBeat);
-    this.choices.set(key, choice);
-    return choice;
+    return this.choices.getOrInsertComputed(key, () => this.chooseHardware(design, billToBeat));
   }
 
   private async chooseHardware(asked: Named, billToBeat: number): Promise<Choice> {

@@ -190,9 +190,7 @@ export function cpuCorrection({ cpu, coordinatorCpu = cpu }: Correction, member:
 const SWITCH_COSTS = new WeakMap<object, SwitchCosts>();
 
 function switchCostsOf({ processor }: Machine['profile']): SwitchCosts {
-  const known = SWITCH_COSTS.get(processor) ?? switchingOf(processor);
-  SWITCH_COSTS.set(processor, known);
-  return known;
+  return SWITCH_COSTS.getOrInsertComputed(processor, () => switchingOf(processor));
 }
 
 const NO_IO: Io = { requests: 0, bytes: 0 };

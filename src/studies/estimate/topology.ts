@@ -175,9 +175,7 @@ export function roundTripSeconds({ network }: Scenario, from: string, to: string
 const MEANS = new WeakMap<object, number>();
 
 export function meanSeconds(duration: DurationSpec): number {
-  const known = MEANS.get(duration) ?? toSeconds(distributionOf(duration).mean);
-  MEANS.set(duration, known);
-  return known;
+  return MEANS.getOrInsertComputed(duration, () => toSeconds(distributionOf(duration).mean));
 }
 
 export function serverNamed({ servers }: Scenario, name: string): Server {

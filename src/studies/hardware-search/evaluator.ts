@@ -60,10 +60,9 @@ export class Evaluator {
   /** Returns the candidates that differ from `candidate` only in hardware, and itself. */
   relativesOf(candidate: Candidate): readonly Candidate[] {
     const key = topologyOf(candidate);
-    const relatives =
-      this.byTopology.get(key) ?? this.candidates.filter((each) => topologyOf(each) === key);
-    this.byTopology.set(key, relatives);
-    return relatives;
+    return this.byTopology.getOrInsertComputed(key, () =>
+      this.candidates.filter((each) => topologyOf(each) === key),
+    );
   }
 
   /** Adds a priced candidate at its place in the order. */

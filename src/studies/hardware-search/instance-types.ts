@@ -18,8 +18,7 @@ export function candidateTypes(hosting: Hosting, region: string, own: Instance |
   if (hosting.sellsShapes) return usual;
   const twin = own && classOf(own, hosting);
   const family = twin && twin.cloud === usual[0]?.cloud ? familyOf(twin) : [];
-  const bySize = new Map<number, Instance[]>();
-  for (const each of usual) bySize.set(each.vcpus, [...(bySize.get(each.vcpus) ?? []), each]);
+  const bySize = Map.groupBy(usual, ({ vcpus }) => vcpus);
   const isBeaten = (type: Instance) => bySize.get(type.vcpus)?.some((b) => isBetterBuy(b, type));
   return [...new Set([...usual, ...family.filter((each) => hosting.sells(each))])]
     .filter((each) => each === twin || !isBeaten(each))
@@ -58,7 +57,5 @@ export function familyOf({ name }: Instance): Instance[] {
 const SPEEDS = new WeakMap<Instance, number>();
 
 export function speedOf(instance: Instance): number {
-  const speed = SPEEDS.get(instance) ?? cpuSpeedOf(instance) ?? 1;
-  SPEEDS.set(instance, speed);
-  return speed;
+  return SPEEDS.getOrInsertComputed(instance, () => cpuSpeedOf(instance) ?? 1);
 }

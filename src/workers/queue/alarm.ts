@@ -10,11 +10,10 @@ export class Alarm {
 
   async sleep(milliseconds: number): Promise<void> {
     if (!this.isPending) {
-      let timer: NodeJS.Timeout | undefined;
-      await new Promise<void>((resolve) => {
-        this.resume = resolve;
-        timer = setTimeout(resolve, milliseconds);
-      });
+      const { promise, resolve } = Promise.withResolvers<void>();
+      this.resume = resolve;
+      const timer = setTimeout(resolve, milliseconds);
+      await promise;
       clearTimeout(timer);
     }
     this.isPending = false;

@@ -84,8 +84,7 @@ export class Searches {
   }
 
   of(column: CatalogColumn): Search {
-    if (!this.columns.has(column)) this.columns.set(column, new Search());
-    return this.columns.get(column)!;
+    return this.columns.getOrInsertComputed(column, () => new Search());
   }
 
   private addNeeds({ node, found, request, draws }: SqlCommand, catalog: Catalog): void {

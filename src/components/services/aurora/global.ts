@@ -39,10 +39,5 @@ export function resolveGlobal(given: z.output<typeof globalSchema> | undefined):
 
 /** Groups servers by region, in the order of the first server of each. */
 export function byRegion({ zones }: Network, servers: Iterable<Server>): Map<string, Server[]> {
-  const regions = new Map<string, Server[]>();
-  for (const server of servers) {
-    const region = zones.get(server.zone)?.region ?? '';
-    regions.set(region, [...(regions.get(region) ?? []), server]);
-  }
-  return regions;
+  return Map.groupBy(servers, ({ zone }) => zones.get(zone)?.region ?? '');
 }

@@ -156,7 +156,7 @@ function attempting(request: ClientRequest): ClientRequest {
     connectTimeout: Math.min(connectTimeout(perNode), perNode),
     timeout: perNode,
   };
-  return Object.assign({}, request, { attempts: request.attempts + 1, action });
+  return { ...request, attempts: request.attempts + 1, action };
 }
 
 /** Sleeps if at least one second would remain for a node afterwards; otherwise gives up. */

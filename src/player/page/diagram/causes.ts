@@ -88,11 +88,9 @@ function slowNetworks({ nodes }: Topology, { slowPaths }: Frame): string[] {
   const side = (list: string) => (list.includes(', ') ? `(${list})` : list);
   return [...new Set(slowPaths.map(impairmentText))].flatMap((effect) => {
     const paths = slowPaths.filter((path) => impairmentText(path) === effect);
-    const senders = new Map<string, string[]>();
-    for (const host of new Set(paths.map(({ from }) => from))) {
-      const receivers = listed(paths.filter(({ from }) => from === host).map(({ to }) => to));
-      senders.set(receivers, [...(senders.get(receivers) ?? []), host]);
-    }
+    const senders = Map.groupBy(new Set(paths.map(({ from }) => from)), (host) =>
+      listed(paths.filter(({ from }) => from === host).map(({ to }) => to)),
+    );
     return [...senders].flatMap(([to, hosts]) => {
       const from = listed(hosts);
       if (from === '' || to === '') return [];

@@ -59,7 +59,7 @@ function mergeExtensions(scripts: readonly ListedScript[]): ListedScript[] {
   const merged = new Map(scripts.map((script) => [script, script]));
   for (const longer of scripts) {
     const shorter = scripts.find(
-      ({ name, own }) => name === longer.name && ![...own].some((side) => longer.own.has(side)),
+      ({ name, own }) => name === longer.name && own.isDisjointFrom(longer.own),
     );
     if (!shorter) continue;
 

@@ -95,11 +95,7 @@ function commonSteps(chains: readonly Weighted[]): WaitChain {
 
 /** Groups the chains by a key, and returns the group with the most time. */
 function heaviest(chains: readonly Weighted[], groupOf: (chain: WaitChain) => string): Weighted[] {
-  const groups = new Map<string, Weighted[]>();
-  for (const each of chains) {
-    const key = groupOf(each.chain);
-    if (groups.get(key)?.push(each) === undefined) groups.set(key, [each]);
-  }
+  const groups = Map.groupBy(chains, ({ chain }) => groupOf(chain));
   return [...groups.values()].reduce((a, b) => (totalOf(b) > totalOf(a) ? b : a), []);
 }
 

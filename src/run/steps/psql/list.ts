@@ -78,7 +78,7 @@ export function readPattern(pattern: string): RegExp {
     if (part === '*') return '.*';
     if (part === '?') return '.';
     const text = part[0] === '"' ? part.slice(1, -1).replaceAll('""', '"') : part.toLowerCase();
-    return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+    return RegExp.escape(text);
   };
   return new RegExp(`^${name.replace(/(?:"[^"]*")+|[A-Z*?$]/g, translate)}$`, 'su');
 }

@@ -26,7 +26,7 @@ export function bestPassage(
 
 /** Returns the whole words around the first of the terms, with the terms marked. */
 export function excerptOf(text: string, terms: readonly string[]): Piece[] {
-  const patterns = terms.map((term) => term.replaceAll('.', '\\.'));
+  const patterns = terms.map(RegExp.escape);
   const pattern = new RegExp(`((?<![a-z0-9])(?:${patterns.join('|')})[a-z]{0,4}(?![a-z]))`, 'i');
   const first = text.search(pattern);
   const start = first > LENGTH - LEAD ? text.lastIndexOf(' ', first - LEAD) + 1 : 0;

@@ -60,10 +60,9 @@ function treeOf(catalog: Catalog): Tree {
 export function leavesOf(catalog: Catalog, table: CatalogTable): readonly CatalogTable[] {
   if (table.kind === 'r') return [table];
   const { leaves } = treeOf(catalog);
-  const found =
-    leaves.get(table) ?? partitionsOf(catalog, table).flatMap((each) => leavesOf(catalog, each));
-  leaves.set(table, found);
-  return found;
+  return leaves.getOrInsertComputed(table, () =>
+    partitionsOf(catalog, table).flatMap((each) => leavesOf(catalog, each)),
+  );
 }
 
 /** Returns the partition key column, or null if the key is not a single column. */
@@ -134,8 +133,7 @@ const SHARERS = new WeakMap<Facts, Map<CatalogTable, number>>();
 
 /** Counts the partitions that share a table's rows. Cached, as there may be thousands. */
 function sharers(catalog: Catalog, facts: Facts, parent: CatalogTable): number {
-  const counts = SHARERS.get(facts) ?? new Map<CatalogTable, number>();
-  SHARERS.set(facts, counts);
+  const counts = SHARERS.getOrInsert(facts, new Map<CatalogTable, number>());
   let count = counts.get(parent);
   if (count === undefined) {
     const until = facts[tableName(parent)]?.until;

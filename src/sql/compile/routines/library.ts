@@ -131,7 +131,7 @@ export class RoutineLibrary {
 
   /** The numbers of the relations on which the triggers fire. */
   relationsOf(set: RowTriggerSet): ReadonlySet<number> {
-    return remembered(this.relations, set, () => {
+    return this.relations.getOrInsertComputed(set, () => {
       const isListed = ({ catalog }: PlannedTable) =>
         set.tables.some(({ schema, name }) => schema === catalog.schema && name === catalog.name);
       return new Set(this.world.tables.filter(isListed).map(({ relation }) => relation.index));
@@ -140,7 +140,7 @@ export class RoutineLibrary {
 
   /** The tables that a statement's routines may change, through any depth of calls. */
   writtenBy(effects: Effects): readonly Relation[] {
-    return remembered(this.written, effects, () => {
+    return this.written.getOrInsertComputed(effects, () => {
       const templates = this.reachedFrom(effects).flatMap(({ template }) => template ?? []);
       const writes = templates.filter(({ verb }) => changes(verb));
       return [...new Set(writes.flatMap(({ relation }) => relation ?? []))];
@@ -150,19 +150,21 @@ export class RoutineLibrary {
   /** What an UPDATE of these columns does to a row's indexes, bytes and lock. */
   updateOf(table: PlannedTable, columns: readonly string[]): Partial<StatementDetails> {
     const key = `${table.relation.index} ${JSON.stringify(columns)}`;
-    return remembered(this.updates, key, () => table.updateOf(columns));
+    return this.updates.getOrInsertComputed(key, () => table.updateOf(columns));
   }
 
   /** The value of a column in a row (numbered from 0), as far as the statistics imply one. */
   cellOf(table: PlannedTable, column: string, row: number): Cell {
     const key = `${table.relation.index} ${column}`;
-    const place = remembered(this.columns, key, () => table.valueOf(column))?.(row + table.before);
+    const place = this.columns.getOrInsertComputed(key, () => table.valueOf(column))?.(
+      row + table.before,
+    );
     return place === null ? null : new Unknown(place, true);
   }
 
   /** A use of a table's columns that names none of them. */
   rowUseOf(table: PlannedTable): ColumnUse {
-    return remembered(this.rowUses, table, () =>
+    return this.rowUses.getOrInsertComputed(table, () =>
       useOf(this.schema.table(tableName(table.catalog))!),
     );
   }
@@ -177,7 +179,7 @@ export class RoutineLibrary {
     const [only = '0'] = keys;
     const isNumber = keys.length < 2 && /^-?\d+$/.test(only);
     const key = isNumber ? BigInt(only) : BigInt(Math.floor(fraction(keys.join()) * LOCK_KEYS));
-    const template = remembered(this.locks, name, () => {
+    const template = this.locks.getOrInsertComputed(name, () => {
       const text = `SELECT ${name}(${cells.length > 0 ? ':key' : ''})`;
       const variable = () => ({ isConstant: false, value: (at: Environment) => at.variables[0] });
       return advisoryStatement(new Tokens(lex(text, 0, 'sql').tokens), { variable })!;
@@ -222,9 +224,4 @@ function cellOfParameter({ value, draw }: Parameter, environment: Environment): 
   if (own === null || typeof own === 'boolean') return own;
   const isReal = draw === undefined || (draw.source.kind === 'script' && draw.type === undefined);
   return isReal ? Number(own) : new Unknown(Number(own));
-}
-
-function remembered<Key, Result>(map: Map<Key, Result>, key: Key, compute: () => Result): Result {
-  if (!map.has(key)) map.set(key, compute());
-  return map.get(key)!;
 }

@@ -75,9 +75,7 @@ function mentionsIn(texts: readonly string[], ignored?: RegExp): Mentions {
 function readerOf(texts: readonly string[]): (ignored?: RegExp) => Mentions {
   const known = new Map<RegExp | undefined, Mentions>();
   return (ignored) => {
-    const mentions = known.get(ignored) ?? mentionsIn(texts, ignored);
-    known.set(ignored, mentions);
-    return mentions;
+    return known.getOrInsertComputed(ignored, () => mentionsIn(texts, ignored));
   };
 }
 

@@ -369,7 +369,7 @@ export class ScanCompiler {
     const all = compile(index, conditions, context.statement.parameters, scanned);
     const joinKeys = this.joinKeysOf(stated);
     return (slots, { environment, lists }) => {
-      const at: Environment = Object.assign({}, environment as Environment, { slots });
+      const at: Environment = { ...(environment as Environment), slots };
       // A NULL key ends the scan before it reads a page (nbtsearch.c: _bt_first).
       if (joinKeys.some((key) => key.value(at) === null)) return [];
       const each = () => all.flatMap((reach) => reach(at) ?? []);

@@ -268,7 +268,7 @@ class QueryCompiler {
     });
     [scans.bounded, this.isPruned] = [null, false];
     const choose = (slots: Slots, { environment }: PlanValues) => {
-      const at: Environment = Object.assign({}, environment as Environment, { slots });
+      const at: Environment = { ...(environment as Environment), slots };
       return (pruning.choose(at) ?? []).map((place) => of[place]!);
     };
     // A scan that stood alone keeps its number, so the Append needs one of its own.

@@ -33,17 +33,10 @@ function finder<Item>(
   items: readonly Item[],
   spellings: readonly ((item: Item) => string)[],
 ): (written: string) => readonly Item[] {
-  const by = (spelling: (item: Item) => string) => {
-    const found = new Map<string, Item[]>();
-    for (const item of items) {
-      const same = found.get(spelling(item));
-      if (same === undefined) found.set(spelling(item), [item]);
-      else same.push(item);
-    }
-    return found;
-  };
-  const exact = spellings.map(by);
-  const caseless = spellings.map((spelling) => by((item) => spelling(item).toLowerCase()));
+  const exact = spellings.map((spelling) => Map.groupBy(items, spelling));
+  const caseless = spellings.map((spelling) =>
+    Map.groupBy(items, (item) => spelling(item).toLowerCase()),
+  );
   return (written) => {
     const names = readings(written);
     const matches = [

@@ -120,8 +120,7 @@ async function rowTriggerSets(builder: BodyBuilder, change: Change): Promise<Row
     const triggers = [...own, ...collecting];
     if (triggers.length === 0) continue;
     const key = JSON.stringify(triggers.map((each) => [each.name, each.routine]));
-    if (!groups.has(key)) groups.set(key, { tables: [], triggers });
-    groups.get(key)!.tables.push({ schema, name });
+    groups.getOrInsert(key, { tables: [], triggers }).tables.push({ schema, name });
   }
   const sets: RowTriggerSet[] = [];
   for (const { tables, triggers } of groups.values()) {

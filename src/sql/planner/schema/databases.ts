@@ -86,7 +86,7 @@ export async function guessSchemas(
  */
 export function clientPath(paths: readonly DefaultPath[], database: Database): string[] {
   const relevant = paths.filter((path) => !database.others.includes(path.database ?? ''));
-  const own = relevant.filter(({ isForRole }) => !isForRole).at(-1)?.schemas ?? [];
+  const own = relevant.findLast(({ isForRole }) => !isForRole)?.schemas ?? [];
   const base = own.length > 0 ? own : ['public'];
   const ofRoles = relevant.filter(({ isForRole }) => isForRole).map(({ schemas }) => schemas);
   const doAgree = new Set(ofRoles.map(String)).size === 1;

@@ -86,7 +86,7 @@ export function withoutClause(
   const clauses = findNodes(original.node, 'Constraint')
     .map((clause) => ({ clause, start: units(clause.location ?? 0) }))
     .sort((a, b) => a.start - b.start);
-  const found = clauses.filter(({ start }) => start <= offset).at(-1);
+  const found = clauses.findLast(({ start }) => start <= offset);
   const removed = CLAUSES[found?.clause.contype ?? ''];
   if (found === undefined || removed === undefined) return null;
   const next = clauses.find(

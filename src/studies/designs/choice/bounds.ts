@@ -115,8 +115,7 @@ export function cpuBound(need: Need, members: readonly Member[]): (instance: Ins
     const most = peakTarget(margin, isType ? cpuCredits : undefined, demand.meanShare) + ROUNDING;
     const speed = hasOwnSpeed ? speedOf(instance) : base.speed;
     if (warm > most * cores * speed) return false;
-    const work = byCores.get(cores) ?? workOn(cores);
-    byCores.set(cores, work);
+    const work = byCores.getOrInsertComputed(cores, () => workOn(cores));
     if (work.seconds > most * cores * speed) return false;
     const { threadsPerCore } = isType ? instance : base;
     return cpuUse(work.seconds, work.bursts, { cores, speed, threadsPerCore }).utilization <= most;

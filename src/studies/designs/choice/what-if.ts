@@ -53,8 +53,6 @@ export function billAfter(chosen: Priced, monthly: number, basis: Basis): (c: Ch
   const offset = monthly - (Number.isFinite(unchanged) ? unchanged : chosen.monthly);
   const known = new Map<Change, number>();
   return (change) => {
-    const bill = known.get(change) ?? offset + billWith(change);
-    known.set(change, bill);
-    return bill;
+    return known.getOrInsertComputed(change, () => offset + billWith(change));
   };
 }

@@ -71,8 +71,7 @@ export function* groupFrames(
   const groups = new Map<string, Frame[]>(keys.length === 0 ? [[identifyValues([], []), []]] : []);
   for (const frame of yield* collect(next)) {
     const identity = identifyValues(yield* evaluateAll(keys, frame), keys);
-    if (!groups.has(identity)) groups.set(identity, []);
-    groups.get(identity)!.push(frame);
+    groups.getOrInsert(identity, []).push(frame);
   }
   const results: Frame[] = [];
   for (const group of groups.values()) {
