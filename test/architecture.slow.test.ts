@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { ROOT } from '../scripts/shared/source.ts';
+import { temporaryFolder } from './helpers/folder.ts';
 
 // Without the catalog's declarations, a use of a component's keys or fields is a type error.
 test('the scenario language compiles without the components', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-language-'));
+  const folder = temporaryFolder(onTestFinished);
   const project = {
     extends: join(ROOT, 'tsconfig.json'),
     compilerOptions: { typeRoots: [join(ROOT, 'node_modules/@types')] },
@@ -18,6 +18,5 @@ test('the scenario language compiles without the components', () => {
     cwd: ROOT,
     encoding: 'utf8',
   });
-  rmSync(folder, { recursive: true });
   expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
 });

@@ -1,15 +1,12 @@
 /** Runs the commands of the manual, each page in an empty folder, and compares their output. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { excerptOf, runCommand } from '../scripts/guides/output.ts';
 import { commandsOf, folderFor, PAGES, textOf } from '../scripts/guides/page.ts';
 import { needsServer, startServer } from '../scripts/guides/server.ts';
 import { sampleOf } from '../scripts/tests/sample.ts';
+import { temporaryFolder } from './helpers/folder.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'pgherd-docs-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder();
 
 const commandCount = (guide) => commandsOf(textOf(guide)).length;
 

@@ -1,17 +1,16 @@
 /** The generated types accept what pgherd accepts. `.ci/consumer.mts` has what they must reject. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { exactTypes } from '../scripts/build/exact-types.ts';
 import { ROOT } from '../scripts/shared/source.ts';
 import { sampleOf } from '../scripts/tests/sample.ts';
 import { metricNames } from '../src/measure/catalog.ts';
 import { readYaml } from '../src/scenario/document/yaml.ts';
+import { temporaryFolder } from './helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-types-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 /** Returns the values of a sample of the bundled scenarios, by file. */
 function bundled() {

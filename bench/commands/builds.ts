@@ -1,6 +1,6 @@
 /** Finds or makes the builds that are compared. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readFileSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -34,14 +34,10 @@ export async function withBuild<Value>(
   if (isFolder(wanted)) return use(buildIn(resolve(wanted)));
   const commit = currentCommit(CHECKOUT, wanted);
   if (commit === 'unknown') throw new Error(`${wanted} is neither a commit nor a folder`);
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-build-'));
-  try {
-    process.stderr.write(`Building ${commit}...\n`);
-    buildCommit(commit, folder, stage);
-    return await use({ ...buildIn(folder), name: commit });
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'pgherd-build-'));
+  process.stderr.write(`Building ${commit}...\n`);
+  buildCommit(commit, folder.path, stage);
+  return await use({ ...buildIn(folder.path), name: commit });
 }
 
 function buildCommit(commit: string, folder: string, stage: Stage): void {

@@ -1,5 +1,5 @@
 /** The commands whose time is reported and whose work has a budget. */
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ROOT } from '../../src/platform/assets.ts';
@@ -83,14 +83,10 @@ export interface Workspace {
 
 /** Calls `use` with a new folder that has the inputs, and empty caches that are turned on. */
 export async function inWorkspace<Value>(use: (at: Workspace) => Promise<Value>): Promise<Value> {
-  const cwd = mkdtempSync(join(tmpdir(), 'pgherd-bench-'));
-  try {
-    for (const path of INPUTS) copyFileSync(new URL(path, ROOT), join(cwd, basename(path)));
-    writeExports(cwd);
-    const cache = join(cwd, 'cache');
-    const env = { ...process.env, XDG_CACHE_HOME: cache, PGHERD_RESULT_CACHE: undefined };
-    return await use({ cwd, env });
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  using cwd = mkdtempDisposableSync(join(tmpdir(), 'pgherd-bench-'));
+  for (const path of INPUTS) copyFileSync(new URL(path, ROOT), join(cwd.path, basename(path)));
+  writeExports(cwd.path);
+  const cache = join(cwd.path, 'cache');
+  const env = { ...process.env, XDG_CACHE_HOME: cache, PGHERD_RESULT_CACHE: undefined };
+  return await use({ cwd: cwd.path, env });
 }

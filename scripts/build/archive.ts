@@ -4,7 +4,7 @@
  * npm warns of that script when it installs an archive, although it never runs it there.
  */
 import { execSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { CHECKOUT } from './freshness.ts';
@@ -20,14 +20,10 @@ const { scripts: _scripts, devDependencies: _devDependencies, ...shipped } = man
 const [folder] = process.argv.slice(2);
 // npm runs a script in the root, and names the user's folder in this variable.
 const destination = folder ? resolve(process.env['INIT_CWD'] ?? '', folder) : CHECKOUT;
-const copy = mkdtempSync(join(tmpdir(), 'pgherd-archive-'));
-try {
-  for (const path of [...shipped.files, ...ALWAYS_PACKED])
-    cpSync(CHECKOUT + path, join(copy, path), { recursive: true });
-  writeFileSync(join(copy, 'package.json'), `${JSON.stringify(shipped, null, 2)}\n`);
-  const name = execSync('npm pack --loglevel=error', { cwd: copy, encoding: 'utf8' }).trim();
-  cpSync(join(copy, name), join(destination, name));
-  process.stdout.write(`${join(destination, name)}\n`);
-} finally {
-  rmSync(copy, { recursive: true });
-}
+using copy = mkdtempDisposableSync(join(tmpdir(), 'pgherd-archive-'));
+for (const path of [...shipped.files, ...ALWAYS_PACKED])
+  cpSync(CHECKOUT + path, join(copy.path, path), { recursive: true });
+writeFileSync(join(copy.path, 'package.json'), `${JSON.stringify(shipped, null, 2)}\n`);
+const name = execSync('npm pack --loglevel=error', { cwd: copy.path, encoding: 'utf8' }).trim();
+cpSync(join(copy.path, name), join(destination, name));
+process.stdout.write(`${join(destination, name)}\n`);

@@ -1,5 +1,5 @@
 /** `npm run docs:output [PAGE...]` rewrites the output that the manual shows. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from '../tests/compile.ts';
@@ -41,6 +41,5 @@ function fail(guide: string, why: string): void {
 
 build();
 const named = process.argv.slice(2).map((page) => page.replace(/^docs\/|\.md$/g, ''));
-const scratch = mkdtempSync(join(tmpdir(), 'pgherd-docs-'));
-for (const guide of named.length > 0 ? named : PAGES) refresh(guide, scratch);
-rmSync(scratch, { recursive: true });
+using scratch = mkdtempDisposableSync(join(tmpdir(), 'pgherd-docs-'));
+for (const guide of named.length > 0 ? named : PAGES) refresh(guide, scratch.path);

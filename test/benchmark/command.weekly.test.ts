@@ -1,7 +1,6 @@
 /** `pgherd benchmark` against a real server that has a table `public.orders` of its own. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
@@ -9,6 +8,7 @@ import { parse } from 'yaml';
 import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const RELEASES = ['23b64787', '3895c3f8', '74c2bd89'];
 const PASSWORD = 'hunter2-secret';
@@ -25,7 +25,7 @@ workload:
       SELECT note FROM orders WHERE id IN (1, 2, 3);
   clients: {app: {count: 2, rate: 50/s, run: pay, connect: pg1}}
 `;
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-benchmark-test-'));
+const folder = temporaryFolder();
 let server: RealPostgres;
 let url: string;
 
@@ -86,10 +86,7 @@ afterEach(() => {
   );
 });
 
-afterAll(() => {
-  server?.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => server?.stop());
 
 test('writes a kit, and never over other files', async () => {
   expect(await pgherd(['benchmark', 'shop.yaml', '-o', 'kit'])).toMatchObject({ status: 0 });

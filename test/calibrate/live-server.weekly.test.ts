@@ -1,16 +1,16 @@
 /** `pgherd calibrate` against a real server, as a role without special rights. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { withoutProgress } from '../../scripts/shared/program.ts';
 import { RealPostgres } from '../../scripts/shared/real-postgres.ts';
 import { ROOT } from '../../scripts/shared/source.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const PASSWORD = 'hunter2-secret';
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-calibrate-'));
+const folder = temporaryFolder();
 let server: RealPostgres;
 let url: string;
 
@@ -52,10 +52,7 @@ afterEach(() => {
   expect(sql('TABLE pgbench_accounts')).toBe('1|7');
 });
 
-afterAll(() => {
-  server?.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => server?.stop());
 
 test('writes a profile that a scenario loads, with the error that it printed', async () => {
   const words = ['calibrate', url, '--yes', '--duration', '1s', '-o', 'db.yaml'];

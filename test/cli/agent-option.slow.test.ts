@@ -1,17 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
 import { stepCounter, watchAgentSteps } from '../../src/workers/agent-watch.ts';
 import { cachingExecutor } from '../../src/workers/cache/executor.ts';
 import { ResultStore } from '../../src/workers/cache/store.ts';
 import { model } from '../../src/workers/simulator-model.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { inlineExecutor } from './inline-executor.ts';
 import { stubIo } from './stub.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-agent-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 function file(name: string, text: string): string {
   writeFileSync(join(folder, name), text);

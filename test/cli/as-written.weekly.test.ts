@@ -1,16 +1,15 @@
 /** `pgherd compare --as-written` against `run`, `drill` and the designs that `compare` saves. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { lawSeeds } from '../../scripts/shared/seeds.ts';
 import { EXHAUSTIVE } from '../../scripts/tests/sample.ts';
 import { formatRoughSeconds } from '../../src/kernel/format.ts';
 import { Random } from '../../src/kernel/index.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { BUNDLED, pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-written-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const SEEDS = lawSeeds(EXHAUSTIVE ? 10 : 2);
 const QUICK = ['--as-written', '--no-availability'];

@@ -1,13 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { PGHERD, withoutProgress } from '../../scripts/shared/program.ts';
 import type { CapacityReport } from '../../src/studies/capacity/result.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-capacity-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const NAPS = `duration: 30s
 servers: {pg1: {}}

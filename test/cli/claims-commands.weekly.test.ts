@@ -1,15 +1,14 @@
 /** Runs the command of every bundled claim that has one, and checks what the claim says. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { ROOT } from '../../scripts/shared/source.ts';
 import type { ShownClaim } from '../../src/report/claims.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess as pgherd } from '../helpers/in-process.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'pgherd-claims-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder();
 
 /** Parses the first table that `pgherd at` prints. A cell belongs to the header above it. */
 function rowsOf(output: string): Record<string, string>[] {

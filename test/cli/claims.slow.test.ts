@@ -1,15 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/shared/source.ts';
 import { inputsFor } from '../../src/cli/claims/inputs.ts';
 import { hashOf, RECORD_FILE, recordText } from '../../src/cli/claims/record.ts';
 import type { ShownClaim } from '../../src/report/claims.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { BUNDLED, pgherdInProcess as pgherd } from '../helpers/in-process.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'pgherd-claims-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder();
 
 const BASE = `name: tiny
 duration: 1s

@@ -1,15 +1,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, assert, expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { openScenario } from '../../src/cli/files.ts';
 import { DESIGNS } from '../../src/components/wiring/catalog.ts';
 import { assumptionsOf } from '../../src/run/assumptions.ts';
 import { loadScenario } from '../../src/run/load.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { BUNDLED, pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-designs-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 test('every design opens as one run with an assumed workload', async () => {
   for (const name of [...DESIGNS.map((each) => each.name), 'patroni+pooler']) {

@@ -1,13 +1,12 @@
 /** The date of a design review, and the bill and the names that a comparison prints. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readReviewDate } from '../../src/cli/compare/review-date.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { BUNDLED, pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-review-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const [PAGE, JSON_FILE] = [join(folder, 'review.html'), join(folder, 'review.json')];
 const QUESTION = ['compare', '--designs', 'rds,rds-multi-az', '--load', '50/s', '--estimate'];

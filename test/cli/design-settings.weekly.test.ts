@@ -1,12 +1,11 @@
 /** `--set` for a design's section is validated against the wired design, and takes effect there. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-settings-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const SYNCHRONOUS = 'cloudnative_pg.postgresql.synchronous';
 const APPLICATION = ['--load', '50/s', '--data', '10GB'];

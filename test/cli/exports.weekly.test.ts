@@ -1,11 +1,10 @@
 /** Reads each export back with a real parser, and compares it with the JSON result. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { SaxesParser } from 'saxes';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { PGHERD, withoutProgress } from '../../scripts/shared/program.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { renderCsv } from '../../src/report/exports/csv.ts';
@@ -13,6 +12,7 @@ import { renderJunit } from '../../src/report/exports/junit.ts';
 import { renderOpenMetrics } from '../../src/report/exports/open-metrics.ts';
 import { renderTrace } from '../../src/report/exports/timeline.ts';
 import type { Report } from '../../src/report/report.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const SCENARIO = `
 name: exported
@@ -42,7 +42,7 @@ variants:
 const HOSTILE = '=cmd|"a",b;\\ <x>&]]>\n# EOF\u0000\u001b[2J\ud800\uffff é';
 const START = 1_735_689_600;
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-exports-'));
+const folder = temporaryFolder();
 const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 const spawn = (program: string, words: string[]) =>
   spawnSync(program, words, { cwd: folder, encoding: 'utf8', maxBuffer: 1e8 });
@@ -56,7 +56,6 @@ beforeAll(() => {
   expect([status, withoutProgress(stderr)]).toEqual([1, '']);
   runs = JSON.parse(read('a.json')).runs;
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 /** A report with hostile text wherever a scenario can put text. */
 function hostileReport(fields: Partial<RunResult> = {}): Report {

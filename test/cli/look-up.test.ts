@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../scripts/shared/source.ts';
 import { bundledScenarios, FIRST_SCENARIOS, scenarioListing } from '../../src/cli/bundled.ts';
 import { runProgram } from '../../src/cli/program.ts';
@@ -11,6 +10,7 @@ import { MODELLED } from '../../src/postgres/guc/settings.ts';
 import { hardwareListing } from '../../src/report/reference/hardware.ts';
 import { metricListing } from '../../src/report/reference/metrics.ts';
 import { settingListing } from '../../src/report/reference/settings.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { Recorder, stubIo } from './stub.ts';
 
 async function pgherd(words, fields = {}) {
@@ -111,8 +111,7 @@ describe('metrics, faults, instances and settings', () => {
 });
 
 describe('list', () => {
-  const scenarios = mkdtempSync(join(tmpdir(), 'pgherd-'));
-  afterAll(() => rmSync(scenarios, { recursive: true }));
+  const scenarios = temporaryFolder();
   const write = (path, text) => {
     mkdirSync(dirname(join(scenarios, path)), { recursive: true });
     writeFileSync(join(scenarios, path), text);

@@ -1,15 +1,14 @@
 /** No command destroys a user's file, and each can write its own reports again. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { programFor } from '../../src/cli/program.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-guard-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const read = (path) => readFileSync(path, 'utf8');
 function write(name, text) {

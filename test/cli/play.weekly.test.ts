@@ -1,16 +1,15 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { servePage } from '../../src/cli/play/server.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-play-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const pgherd = (...words: string[]) =>
   spawnSync(process.execPath, [PGHERD, ...words], { encoding: 'utf8' });

@@ -1,25 +1,13 @@
-import {
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { freePort } from '../../scripts/shared/real-postgres.ts';
 import { passwordMask } from '../../src/cli/argument-passwords.ts';
 import { programFor, runProgram } from '../../src/cli/program.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { Recorder, type StubIo, stubIo } from './stub.ts';
 
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 /** Writes a stub scenario and returns its path. */
 function scenario(text: string, name = 'it.yaml'): string {

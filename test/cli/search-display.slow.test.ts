@@ -1,17 +1,16 @@
 /** The answer so far, and what Ctrl-C prints, with the real model. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { SearchDisplay } from '../../src/cli/search-display.ts';
 import { cachingExecutor } from '../../src/workers/cache/executor.ts';
 import { ResultStore } from '../../src/workers/cache/store.ts';
 import { model } from '../../src/workers/simulator-model.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { BUNDLED, executorInProcess, pgherdInProcess } from '../helpers/in-process.ts';
 import { Recorder, stubIo } from './stub.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-so-far-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 const [file, json] = [join(folder, 'naps.yaml'), join(folder, 'result.json')];
 writeFileSync(
   file,

@@ -1,18 +1,18 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { devNull, tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { afterAll, expect, test } from 'vitest';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
+import { expect, test } from 'vitest';
 import { findScenario } from '../../src/cli/files.ts';
 import { SourceBytes } from '../../src/cli/import/bytes.ts';
 import { readSource } from '../../src/cli/import/sources.ts';
 import { rebased } from '../../src/cli/relative-paths.ts';
 import { readRegularFile } from '../../src/platform/text-file.ts';
 import { filesOf, readBeside } from '../../src/workers/source-files.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-text-'));
+const folder = temporaryFolder();
 const scenario = join(folder, 'scenario.yaml');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const TEXT = 'name: größe\n';
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
@@ -40,10 +40,11 @@ test.each(['utf8', 'utf16le'] as const)(
   async (encoding) => {
     const text = 'a€😀'.repeat(100_001);
     const bytes = Buffer.from(`\uFEFF${text}`, encoding);
-    for (const stored of [bytes, gzipSync(bytes)]) {
+    for (const stored of [bytes, gzipSync(bytes), zstdCompressSync(bytes)]) {
       writeFileSync(join(folder, 'log'), stored);
-      const chunks: Uint8Array[] = [];
-      for await (const chunk of new SourceBytes(join(folder, 'log')).stream()) chunks.push(chunk);
+      const source = new SourceBytes(join(folder, 'log'));
+      expect(source.start().slice(0, 50_000)).toBe(text.slice(0, 50_000));
+      const chunks = await Array.fromAsync(source.stream());
       expect(chunks.length).toBeGreaterThan(1);
       expect(Buffer.concat(chunks).equals(Buffer.from(text))).toBe(true);
     }

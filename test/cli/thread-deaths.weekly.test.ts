@@ -1,16 +1,15 @@
 /** A command never ends without an answer or a message, whatever happens to its threads. */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { threadExecutor } from '../../src/workers/threads.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const BREAKER = new URL('break-thread.mjs', import.meta.url).href;
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-threads-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 writeFileSync(
   join(folder, 'failover.yaml'),

@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
 import type { Job, TaskOutcome } from '../../src/workers/tasks.ts';
 import { threadExecutor } from '../../src/workers/threads.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { inlineExecutor } from './inline-executor.ts';
 import { stubIo, stubModel } from './stub.ts';
 
@@ -60,7 +60,7 @@ describe('threads', () => {
   });
 
   it('keep the other variants of a run after an internal error', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
+    const folder = temporaryFolder(onTestFinished);
     const [file, page] = [join(folder, 'it.yaml'), join(folder, 'it.html')];
     writeFileSync(file, 'runs: {base: {throws: early}, b: {takes: 30}, c: {throws: late}, d: {}}');
     const json = async (jobs) => {
@@ -77,7 +77,6 @@ describe('threads', () => {
     expect(await json('3')).toBe(alone);
     expect(readFileSync(page, 'utf8')).toContain('<code>c</code> has no results');
     expect(readFileSync(join(folder, 'it.xml'), 'utf8')).toMatch(/<testsuites .*errors="2"/);
-    rmSync(folder, { recursive: true });
   });
 
   it('end a hunt at the first violation, then serve the next list', async () => {

@@ -1,12 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { packScenario } from '../../src/player/pack.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { model } from '../../src/workers/simulator-model.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { load } from '../scenario/support.ts';
 import { inlineExecutor } from './inline-executor.ts';
 import { stubIo } from './stub.ts';
@@ -23,8 +23,7 @@ workload:
 const PLAIN = `${READS}slo: [errors == 0]\n`;
 const DRILLED = `${PLAIN}drill: {rto: 60s, rpo: 0}\nvariants: {other: {set: {seed: 2}}}\n`;
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 const path = (name: string) => join(folder, name);
 const written = (name: string) => readFileSync(path(name), 'utf8');
 writeFileSync(path('plain.yaml'), `name: plain${PLAIN}`);

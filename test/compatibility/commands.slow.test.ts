@@ -1,20 +1,18 @@
 /** The files that commit d0f6d8b8 wrote still open whole, and JSON keeps its released fields. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { jsonFields, missingFields, SIZE_SHOP } from '../../scripts/compatibility/json-fields.ts';
 import { LISTS, readList } from '../../scripts/compatibility/released.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { plainStyle, renderSizing } from '../../src/index.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const FOLDER = fileURLToPath(new URL('v1/d0f6d8b8/', import.meta.url));
 const read = (name) => readFileSync(FOLDER + name, 'utf8');
-const scratch = mkdtempSync(join(tmpdir(), 'pgherd-compatibility-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder();
 
 /** Runs a command that prints JSON in the folder of the stored files. */
 function pgherd(...words) {
@@ -29,8 +27,7 @@ const outputs = new Map();
 
 /** Like `pgherd`, but a command line that several tests need runs only once. */
 function outputOf(command) {
-  if (!outputs.has(command)) outputs.set(command, pgherd(...command.split(' ')));
-  return outputs.get(command);
+  return outputs.getOrInsertComputed(command, () => pgherd(...command.split(' ')));
 }
 
 function run(file, ...set) {

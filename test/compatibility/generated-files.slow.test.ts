@@ -1,17 +1,16 @@
 /** The imports, counterexamples and saved scenarios of commit b6086cd7 still open whole. */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const DRILL = 'drill ledger.yaml --failure partition:node1 --moments 1 --rpo 0 --save .';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-compatibility-'));
+const folder = temporaryFolder();
 cpSync(new URL('v1/b6086cd7/', import.meta.url), folder, { recursive: true });
-afterAll(() => rmSync(folder, { recursive: true }));
 const stored = (name: string) => JSON.parse(readFileSync(join(folder, name), 'utf8'));
 
 /** Runs a command in a copy of the stored files, checks its status, and returns its output. */

@@ -1,18 +1,16 @@
 /** Stored files open whole: each kind of file that format version 1 read or wrote still works. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { loadScenario, renderJson, simulate, summarize } from '../../src/index.ts';
 import { plansFor } from '../../src/plans.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const FOLDER = fileURLToPath(new URL('v1/', import.meta.url));
 const read = (name) => readFileSync(FOLDER + name, 'utf8');
-const cache = mkdtempSync(join(tmpdir(), 'pgherd-compatibility-'));
-afterAll(() => rmSync(cache, { recursive: true }));
+const cache = temporaryFolder();
 
 function pgherd(...words) {
   const env = { ...process.env, XDG_CACHE_HOME: cache };

@@ -21,9 +21,7 @@ const known = new Map<string, Fingerprint[]>();
 /** Returns this Node version's fingerprints of the files, computed once. */
 function here(seconds: number, files: readonly string[]): Fingerprint[] {
   const key = files.join();
-  const prints = known.get(key) ?? fingerprints('this', seconds, files);
-  known.set(key, prints);
-  return prints;
+  return known.getOrInsertComputed(key, () => fingerprints('this', seconds, files));
 }
 
 /** Checks that another process agrees on every run, and reports the first differing event. */

@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lexer } from 'marked';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { excerptOf } from '../../scripts/guides/output.ts';
 import {
@@ -20,9 +19,9 @@ import { ROOT } from '../../scripts/shared/source.ts';
 import { formatProblem, loadScenario } from '../../src/index.ts';
 import { filesBeside } from '../../src/plans.ts';
 import { examplesOf } from '../../src/site/manual/examples.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'pgherd-docs-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder();
 
 const isScenario = (value) =>
   ('workload' in value || 'steps' in value) &&

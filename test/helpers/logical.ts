@@ -111,8 +111,7 @@ export class Subscribed {
   /** Sends a statement from a client. Statements of one session run in sequence. */
   say(at: number, server: 'pub' | 'sub', sql: string, session = ''): this {
     const name = session === '' ? server : `${server} ${session}`;
-    const steps = this.clients.get(name) ?? [];
-    this.clients.set(name, steps);
+    const steps = this.clients.getOrInsert(name, []);
     steps.push({ at, what: 'say', server, session, sql });
     return this;
   }

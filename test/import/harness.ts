@@ -1,8 +1,7 @@
 /** Runs `pgherd` in this process, in a temporary directory. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect } from 'vitest';
+import { expect } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
 import {
   type CheckResult,
@@ -15,6 +14,7 @@ import type { PlanningServer } from '../../src/sql/planner/pglite.ts';
 import { usualSources } from '../../src/sql/planner/plans.ts';
 import type { Model } from '../../src/workers/model.ts';
 import { modelWith } from '../../src/workers/simulator-model.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { executorInProcess } from '../helpers/in-process.ts';
 
 export function fixture(name: string): string {
@@ -74,7 +74,7 @@ function keptOpen(server: PlanningServer): PlanningServer {
 
 /** Create it at the top level of a test file; the directory is removed after the file's tests. */
 export class Workspace {
-  readonly folder = mkdtempSync(join(tmpdir(), 'pgherd-import-'));
+  readonly folder = temporaryFolder();
   private readonly model: Model;
 
   /** With the shared `planner` of `planningServer`, no PGlite starts for each new plan. */
@@ -82,7 +82,6 @@ export class Workspace {
     const plans = this.path('plans');
     const start = planner ? async () => keptOpen(planner()) : usualSources().start;
     this.model = modelWith({ folders: [plans], keep: plans, start });
-    afterAll(() => rmSync(this.folder, { recursive: true, force: true }));
   }
 
   path(name: string): string {

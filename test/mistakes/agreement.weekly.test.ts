@@ -1,7 +1,6 @@
 /** A hunt, a drill and `explain` propose the same edit for a setting that blocks a failover. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
@@ -14,6 +13,7 @@ import { always, invariants, scenarioUnderTest } from '../../src/testing/index.t
 import { model } from '../../src/workers/simulator-model.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const PATRONI = 'etcd: {members: [a, b, c]}\npatroni:';
 const FAULT = { at: '10s', power_off: 'pg1' };
@@ -44,8 +44,7 @@ invariants: [eventuallyWritable]
 }
 
 async function explain(text: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   const file = join(folder, 'it.yaml');
   writeFileSync(file, text);
   const io = stubIo({ model, execute: inlineExecutor(model) });

@@ -10,8 +10,7 @@ const sound = new Map<string, Verdict>();
 
 function withoutBugs(cluster: string, schedule: number): Verdict {
   const key = `${cluster} ${schedule}`;
-  if (!sound.has(key)) sound.set(key, planted.attempt(null, cluster, schedule));
-  return sound.get(key)!;
+  return sound.getOrInsertComputed(key, () => planted.attempt(null, cluster, schedule));
 }
 
 describe('each planted bug is found by its schedule, which passes without it', () => {

@@ -10,13 +10,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { CachedScript } from '../../src/platform/code-cache.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'pgherd-code-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder();
 
 /** Returns a new script that answers 1, with the means to change it and to reach its cache. */
 function setUp() {

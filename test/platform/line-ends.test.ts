@@ -1,15 +1,14 @@
 /** Git for Windows and many editors end lines with CRLF, which must change no result. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { ROOT } from '../../scripts/shared/source.ts';
 import { scenarioListing } from '../../src/cli/bundled.ts';
 import { readRegularFile } from '../../src/platform/text-file.ts';
 import { readPlans, SHIPPED } from '../../src/sql/planner/cache.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-crlf-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 function writeWithCrlf(name: string, text: string): string {
   writeFileSync(join(folder, name), text.replaceAll('\n', '\r\n'));

@@ -1,8 +1,6 @@
 /** Queries that need PGlite, typed into an exported and a served page in Chromium. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
@@ -11,6 +9,7 @@ import { openPage, startBrowser } from '../../scripts/shared/browser.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
 import { packText } from '../../src/player/address/packing.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const QUERY = "SELECT jsonb_build_object('n', 6 * 7);";
 const ANSWER = '{"n": 42}';
@@ -33,8 +32,7 @@ async function type(page: Page, sql: string): Promise<string | null> {
 }
 
 async function checkExported(): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-database-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   const file = join(folder, 'course.html');
   execFileSync(process.execPath, [PGHERD, 'play', '--export', file], { stdio: 'pipe' });
 

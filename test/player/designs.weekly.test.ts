@@ -1,11 +1,10 @@
 /** The form that compares designs. PGlite's own plans are the oracle for the derived ones. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { openPage, startBrowser } from '../../scripts/shared/browser.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
@@ -20,6 +19,7 @@ import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { ask } from '../../src/sql/planner/ask.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 
 const {
@@ -29,8 +29,7 @@ const {
   version,
 } = JSON.parse(asset('design-form.json'));
 const server = planningServer();
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-form-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const withoutCosts = (value) =>
   JSON.parse(JSON.stringify(value, (key, each) => (key.endsWith(' Cost') ? undefined : each)));

@@ -1,18 +1,17 @@
 /** A teacher's own lessons: their format, their export as a course, and their marking. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { packCourse } from '../../src/cli/play/course.ts';
 import { planAndPack } from '../../src/cli/play/lesson-file.ts';
 import { asset } from '../../src/platform/assets.ts';
 import { packView } from '../../src/player/address/view.ts';
 import { prepareRun } from '../../src/player/prepare.ts';
 import { model } from '../../src/workers/simulator-model.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { BUNDLED, pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-exercises-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 function write(name, text) {
   const path = join(folder, name);

@@ -1,18 +1,17 @@
 /** The course's exercises: every permitted answer, and one that is made and marked in Chromium. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { openPage, startBrowser } from '../../scripts/shared/browser.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
 import { asset } from '../../src/platform/assets.ts';
 import { packView } from '../../src/player/address/view.ts';
 import { attempt } from '../../src/player/exercises/attempt.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-exercise-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 /** What PostgreSQL and Patroni need for each goal, by the values in the order of `may_change`. */
 const IS_RIGHT = {

@@ -69,7 +69,7 @@ describe('frames of a split brain', () => {
   });
 
   it('let the lease run out just before another server takes it', () => {
-    const last = frames.filter(({ leases }) => leases[0]!.holder === 'pg1').at(-1)!;
+    const last = frames.findLast(({ leases }) => leases[0]!.holder === 'pg1')!;
     expect(Math.abs(last.leases[0]!.expiresAt! - last.at)).toBeLessThan(2 * SECOND);
     expect(frames.at(-1)!.leases[0]!.holder).toMatch(/pg[23]/);
   });

@@ -1,7 +1,6 @@
 /** Drives the player in Chromium. The command line's digest is the oracle for every run. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
@@ -10,6 +9,7 @@ import { stringify } from 'yaml';
 import { openPage, startBrowser } from '../../scripts/shared/browser.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { servePage } from '../../src/cli/play/server.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const HOSTILE = `</script><!--<img class=injected src=//a.invalid onerror=alert(1)>"'&amp;`;
 const SCENARIO = {
@@ -61,7 +61,7 @@ const LESSON = {
   },
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-player-'));
+const folder = temporaryFolder();
 const [file, exported] = [join(folder, '<img class=injected>.yaml'), join(folder, 'pair.html')];
 let browser: Browser;
 let opened: Awaited<ReturnType<typeof openPage>>;
@@ -124,10 +124,7 @@ afterEach(async () => {
   expect({ injected, problems }).toEqual({ injected: 0, problems: [] });
 });
 
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => browser?.close());
 
 test("the served player plays, steps and compares, with the command line's digests", async () => {
   const stop = new AbortController();

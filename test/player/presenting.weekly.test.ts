@@ -1,8 +1,7 @@
 /** Measures the lessons in Chromium, as slides, on a laptop and on a phone, and drives the zoom. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
@@ -11,6 +10,7 @@ import { openPage, startBrowser } from '../../scripts/shared/browser.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
 import { COURSE } from '../helpers/course.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { flawsOfSlide, HALL, slideOf, walkLesson } from './slide-walk.ts';
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 180_000 });
@@ -27,7 +27,7 @@ const EVIDENCE: Record<string, string[]> = {
   'failover-loss': ['.wal-fate.bad'],
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-presenting-'));
+const folder = temporaryFolder();
 const course = join(folder, 'course.html');
 let browser: Browser;
 /** The lessons share one page, whose workers have compiled the simulator after the first. */
@@ -112,10 +112,7 @@ afterEach(async () => {
   expect(opened.problems.splice(0)).toEqual([]);
 });
 
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => browser?.close());
 
 test.each(sampleOf(COURSE, 3))(
   '%s fits a projector and a phone, with its decisive frame beside the answer',

@@ -1,8 +1,7 @@
 /** Runs typed scripts. The oracle is `pgherd run` on the saved file. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { packSource } from '../../src/cli/play/lesson-file.ts';
 import { readScriptAddress, writeScriptAddress } from '../../src/player/address/script.ts';
 import { ScriptEditor } from '../../src/player/page/sessions/editor.ts';
@@ -10,11 +9,11 @@ import { planActions } from '../../src/player/page/sessions/plans.ts';
 import { SessionRunner } from '../../src/player/sessions/client.ts';
 import { runScript } from '../../src/player/sessions/run-script.ts';
 import { loadSteps } from '../../src/workers/load-steps.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-script-'));
+const folder = temporaryFolder();
 beforeAll(loadSteps);
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const PAIR = 'servers: {pg1: {}, pg2: {standby_of: pg1}}\nsteps: [wait: 10s]\n';
 const STEPS = [

@@ -1,7 +1,6 @@
 /** Validates what the Snapshots, Buffers and Sessions views draw against the run's own figures. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
@@ -15,10 +14,11 @@ import type { World } from '../../src/run/build/world.ts';
 import { loadScenario } from '../../src/run/index.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { pgStatActivity } from '../../src/run/views/activity.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { bundled, packed, play } from './play.ts';
 
 const FILE = fileURLToPath(new URL('server-views.yaml', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-views-'));
+const folder = temporaryFolder();
 let browser: Browser;
 let opened: Awaited<ReturnType<typeof openPage>>;
 let end: ReturnType<typeof unwatched>;
@@ -80,10 +80,7 @@ beforeAll(async () => {
 
 afterEach(() => expect(opened.problems).toEqual([]));
 
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => browser?.close());
 
 test('snapshots and the horizon stand at the IDs of pg_stat_activity', async () => {
   await show('Snapshots');

@@ -1,7 +1,5 @@
 /** Types into the course's sessions in Chromium, as a teacher would. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
@@ -9,9 +7,10 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { openPage, startBrowser } from '../../scripts/shared/browser.ts';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { packText } from '../../src/player/address/packing.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const MARKUP = '<img src=data:, onerror=alert(1)>';
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-typing-'));
+const folder = temporaryFolder();
 let browser: Browser;
 let page: Page;
 let problems: string[];
@@ -50,10 +49,7 @@ beforeAll(async () => {
   ({ page, problems } = await openPage(browser, pathToFileURL(course).href));
 });
 afterEach(() => expect(problems.splice(0)).toEqual([]));
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => browser?.close());
 
 /** Returns the text at the height of each arrow's tail and head, among the `parts`. */
 function readArrows(kind: string, parts: string): Promise<string[]> {

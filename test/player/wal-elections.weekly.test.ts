@@ -1,7 +1,5 @@
 /** Validates the WAL and Elections views, as Chromium draws them, against the runs' own figures. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
@@ -11,11 +9,12 @@ import { PGHERD } from '../../scripts/shared/program.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
 import { SECOND } from '../../src/kernel/time.ts';
 import { VIEW_NAMES } from '../../src/player/inside/model.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { bundled, packed, play } from './play.ts';
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 180_000 });
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-views-'));
+const folder = temporaryFolder();
 let browser: Browser;
 let opened: Awaited<ReturnType<typeof openPage>> | undefined;
 
@@ -28,10 +27,7 @@ afterEach(async () => {
   expect(opened?.problems.splice(0) ?? []).toEqual([]);
 });
 
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => browser?.close());
 
 /** Opens a view in the free player at the end of a run, and repeats that run without any view. */
 async function opening(name: string, variant: string, view: string) {

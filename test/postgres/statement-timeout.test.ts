@@ -126,7 +126,7 @@ const older = (settings: Record<string, number>) => {
   ];
   const { log, server } = play({ a, b }, { transaction_timeout: 300 * MILLISECOND, ...settings });
   expect(server.backends.size, 'which ends the idle holder at 400').toBe(0);
-  return log.filter((line) => line.includes('b:')).at(-1);
+  return log.findLast((line) => line.includes('b:'));
 };
 
 describe('transaction_timeout (17) in the middle of a statement', () => {

@@ -1,7 +1,6 @@
 /** Drives the charts of real reports in Chromium, and compares them with the runs' JSON. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
@@ -11,6 +10,7 @@ import { PGHERD } from '../../scripts/shared/program.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { unpack } from '../../src/report/charts/packing.ts';
 import { formatValue } from '../../src/scenario/checks/display.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const SCENARIO = `
 name: charts
@@ -38,7 +38,7 @@ sweep:
   postgresql.synchronous_commit: ["off", local]
 `;
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-charts-'));
+const folder = temporaryFolder();
 const file = join(folder, 'report.html');
 let browser: Browser;
 let page: Page;
@@ -59,10 +59,7 @@ beforeAll(async () => {
 
 afterEach(() => expect(problems).toEqual([]));
 
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => browser?.close());
 
 const section = (heading: string) => page.locator(`.charts:has(> h2:text-is("${heading}"))`);
 const chart = (title: string, heading = 'Over time') =>

@@ -1,10 +1,10 @@
 /** A scenario's own figures and conclusion, through the command. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { formatProblem, loadScenario } from '../../src/run/index.ts';
 import { formatValue } from '../../src/scenario/checks/display.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
 const SCENARIO = `
@@ -29,12 +29,11 @@ const CRASH = 'faults: [{at: 500ms, power_off: pg1}]\n';
 const TRUE = 'variants.busy.commits.acknowledged > base.commits.acknowledged';
 
 async function report(keys, ...options) {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-conclusion-'));
+  const folder = temporaryFolder(onTestFinished);
   const [file, result] = [join(folder, 'own.yaml'), join(folder, 'result.json')];
   writeFileSync(file, SCENARIO + keys);
   const { status, out } = await pgherdInProcess(['run', file, '--json', result, ...options]);
   const json = JSON.parse(readFileSync(result, 'utf8'));
-  rmSync(folder, { recursive: true });
   return { status, text: out.replace(/\s+/g, ' '), json };
 }
 
@@ -141,13 +140,12 @@ test('an expression has the unit of its quotient, and the bound of its metrics',
 });
 
 test('a comparison gives one file’s figures to both, beside the fixed rows', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-conclusion-'));
+  const folder = temporaryFolder(onTestFinished);
   const files = [FIGURES, 'warmup: 200ms'].map((keys, i) => {
     writeFileSync(join(folder, `s${i}.yaml`), SCENARIO + keys);
     return join(folder, `s${i}.yaml`);
   });
   const { out } = await pgherdInProcess(['compare', ...files, '--seeds', '2']);
-  rmSync(folder, { recursive: true });
   expect(out).toMatch(/WAL per commit .*B ± .*B .*B ± .*B/);
   expect(out).toContain('write latency, p99');
 });

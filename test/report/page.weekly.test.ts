@@ -1,7 +1,6 @@
 /** Drives the pages of run, capacity and size in Chromium. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
@@ -12,17 +11,15 @@ import type { RunResult } from '../../src/measure/result.ts';
 import { summarize } from '../../src/measure/statistics/summary.ts';
 import { reportAssets } from '../../src/platform/assets.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { failover, warned } from './fixtures.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-page-'));
+const folder = temporaryFolder();
 let browser: Browser;
 beforeAll(async () => {
   browser = await startBrowser();
 });
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => browser?.close());
 
 /** Text that would end an attribute, a script, a style or a comment, and add an element. */
 const hostile = (field: string) => `${field}"></script></style></title><img src=x onerror=f()><!--`;

@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type Run, type RunResult, simulate, simulateFast } from '../../src/index.ts';
 import { packScenario } from '../../src/player/pack.ts';
 import { prepareRun } from '../../src/player/prepare.ts';
 import { targetsOf } from '../../src/run/precision/targets.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 import { load, minimal, problems } from './support.ts';
 
@@ -221,8 +221,7 @@ describe('--precision and --fast', () => {
 });
 
 describe('the command line', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-references-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const fileOf = (name: string, text: string) => {
     writeFileSync(join(folder, `${name}.yaml`), text);
     return join(folder, `${name}.yaml`);

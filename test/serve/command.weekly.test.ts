@@ -1,7 +1,6 @@
 /** `pgherd serve` as a process, with real applications that have known mistakes. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'vitest';
 import {
@@ -9,6 +8,7 @@ import {
   missingFields,
   storedResult,
 } from '../../scripts/compatibility/json-fields.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { query, until } from './clients.ts';
 import { program, RESTART, replacement, start, tested } from './command.ts';
 
@@ -81,8 +81,7 @@ describe.concurrent('a test of a command', () => {
   });
 
   test('needs no workload in the scenario', async ({ expect, onTestFinished }) => {
-    const folder = mkdtempSync(join(tmpdir(), 'pgherd-test-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = temporaryFolder(onTestFinished);
     writeFileSync(join(folder, 'one.yaml'), 'servers: {pg1: {}}\nfaults: []\n');
     expect((await tested(join(folder, 'one.yaml'), [], WRITER)).status).toBe(0);
   });

@@ -1,12 +1,9 @@
 /** Runs `pgherd serve --drill` on the shop. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { program, start } from './command.ts';
 
 export function folderFor({ onTestFinished }) {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-test-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   return folder;
 }
 

@@ -1,14 +1,13 @@
 /** The files of a test and of a drill, which CI uploads, lack the text of the user's commands. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { commandLineOf } from '../../src/cli/serve/invocation.ts';
 import { publishDrill, publishTest } from '../../src/cli/serve/publish.ts';
 import { concludeDrill, rowOf } from '../../src/serve/drill/rows.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-published-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 /** Everything that must not be written contains "zq". */
 const COMMANDS = {

@@ -1,16 +1,15 @@
 /** The editor's verdicts. `pgherd run` is their oracle. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { checkDraft } from '../../src/site/editor/check.ts';
 import { Judge } from '../../src/site/editor/judge.ts';
 import { playEdited } from '../../src/site/editor/play.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 import { bundled, packed, repliesTo } from '../player/play.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-judge-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const text = `duration: 3s
 warmup: 0s

@@ -1,18 +1,17 @@
 /** The editor's checks and completions. `pgherd check` is the oracle for every remark. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { scenarioJsonSchema } from '../../src/run/json-schema.ts';
 import { checkDraft } from '../../src/site/editor/check.ts';
 import { offersAfter } from '../../src/site/editor/completion.ts';
 import { EXAMPLE } from '../../src/site/editor/example.ts';
 import { opensPlayer } from '../../src/site/editor/link.ts';
 import { asSentence } from '../../src/site/editor/summary.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-editor-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const check = (text, more = {}) =>
   checkDraft({ file: 'own.yaml', text, files: {}, plans: [], ...more });

@@ -4,23 +4,22 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Locator, Page } from 'playwright-core';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { serveSite } from '../../scripts/shared/site-server.ts';
 import { compareSection } from '../../src/site/compare/section.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 import { SITE, useSite } from './browser.ts';
 
 const DESIGN = 'rds-multi-az';
 /** The build answers the form's first question, so the site gets a small one. */
 const open = useSite('course', compareSection({ designs: ['single'], load: '10/s', data: '1GB' }));
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-paths-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const findButton = (page: Page, name: string): Locator =>
   page.getByRole('button', { name, exact: true });

@@ -1,15 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { DATA_STORE, dataFile } from '../../src/site/data.ts';
 import { sitePage } from '../../src/site/layout.ts';
 import { scenarioData } from '../../src/site/scenarios/pack.ts';
 import { scenarioPage } from '../../src/site/scenarios/pages.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-gallery-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 function pageOf(name: string, workload: string): string {
   const file = join(folder, `${name}.yaml`);

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { drill, loadScenario, localSimulator, simulate } from '../../src/index.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const clients = (keys) => `workload:
   pgbench: {scale: 2}
@@ -109,8 +109,7 @@ test('a remedy is simulated, and its changes give the same outcome', async () =>
 });
 
 describe('the command', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-drill-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   writeFileSync(join(folder, 'bare.yaml'), 'servers: {one: {}}\nbackup: {}\n');
   const pgherd = (...words) =>
     spawnSync(process.execPath, [PGHERD, ...words], { cwd: folder, encoding: 'utf8' });

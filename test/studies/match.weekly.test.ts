@@ -1,21 +1,20 @@
 /** The quality of an imported scenario's match in `run`, `capacity` and `size`. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { EXIT } from '../../src/cli/exit.ts';
 import { EXTRAPOLATION } from '../../src/measure/error-ranges.ts';
 import { errorOf } from '../../src/run/confidence.ts';
 import { watchForFailure } from '../../src/run/experiment/certain-failure.ts';
 import { findSize } from '../../src/studies/size/size.ts';
 import { useFixedErrors } from '../helpers/fixed-errors.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 
 useFixedErrors();
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-match-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 /** The server took 100 ms a second and 20% of its CPU; the model takes `ratio` times that. */
 const measured = (ratio, more = {}) => ({

@@ -1,13 +1,12 @@
 /** `pgherd size` as a process: its files, exit statuses and independence of `--jobs`. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const cwd = mkdtempSync(join(tmpdir(), 'pgherd-size-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder();
 
 writeFileSync(
   join(cwd, 'shop.yaml'),

@@ -1,6 +1,5 @@
 /** A counterexample names the cause that was planted, and a remedy that removes it. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
@@ -8,6 +7,7 @@ import { always, eventually, invariants, scenarioUnderTest } from '../../src/tes
 import { model } from '../../src/workers/simulator-model.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const HOSTS = '{hosts: all, target_session_attrs: read-write}, connect_timeout: 2s';
 
@@ -72,8 +72,7 @@ test('a software watchdog is named as a known weakness', () => {
 });
 
 test('--keep-going lists a repeated cause once, with a tested remedy', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   const file = join(folder, 'it.yaml');
   const more = 'invariants: [noSplitBrain]\nhunt: {faults: [{pause: [a]}], at_most: 1}';
   writeFileSync(file, clusterWith({ more }));

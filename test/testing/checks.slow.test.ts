@@ -1,7 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { runProgram } from '../../src/cli/program.ts';
 import type { RunResult } from '../../src/measure/result.ts';
@@ -14,6 +13,7 @@ import { conduct, foundIn, type Search, type Trial, watched } from '../../src/te
 import { model } from '../../src/workers/simulator-model.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { load } from '../scenario/support.ts';
 
 /** One server that loses power in every schedule, with one group that writes and one that reads. */
@@ -33,8 +33,7 @@ ${rest}`;
 const huntIn = (text: string) => new Hunt(load(text).runs[0]!);
 const plainRun = (text: string) => simulate(load(text).runs[0]!) as RunResult;
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 const SAVED = join(folder, 'found.yaml');
 
 async function huntCommand(

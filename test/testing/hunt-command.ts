@@ -1,6 +1,5 @@
 /** Runs `pgherd hunt` on a changed `mistakes/base.yaml`, in a folder that the test removes. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -9,11 +8,11 @@ import { model } from '../../src/workers/simulator-model.ts';
 import { BASE } from '../../validation/mistakes/catalog.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 /** Returns the fields of the JSON, with the status, the output and the names of the causes. */
 export async function hunt(set, words = [], { file = '', change, ...hooks } = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   const at = (name) => join(folder, name);
   const text = BASE.replace(/^invariants:.*/m, '');
   writeFileSync(at('it.yaml'), change ? stringify(change(parse(text))) : text);

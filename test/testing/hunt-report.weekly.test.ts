@@ -1,6 +1,5 @@
 /** A hunt reports its worst harm, and tells the user's mistakes from those of the stock design. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
@@ -12,6 +11,7 @@ import { doubtProgress } from '../../src/testing/outcomes.ts';
 import { model } from '../../src/workers/simulator-model.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const PAIR = `
 network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1}}
@@ -31,8 +31,7 @@ hunt: {faults: [{pause: [a]}, {power_off: [pg1]}], at_most: 1}
 `;
 
 async function hunt(text: string, set: readonly string[] = []) {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   const file = join(folder, 'it.yaml');
   writeFileSync(file, text);
   const io = stubIo({ model, execute: inlineExecutor(model) });

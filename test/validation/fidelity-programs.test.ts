@@ -7,7 +7,7 @@ import { withCpuUtilization } from '../../validation/fidelity/programs/sample.ts
 import { programsSection } from '../../validation/fidelity/programs/section.ts';
 
 test('a load is bounded, and its failures end a measurement', async () => {
-  const { promise, reject } = pending();
+  const { promise, reject } = Promise.withResolvers();
   let sent = 0;
   const send = () => {
     sent++;
@@ -20,14 +20,6 @@ test('a load is bounded, and its failures end a measurement', async () => {
   await stopped;
   expect(() => completedBy(load)).toThrow('16 requests failed, the first with Error: refused');
 });
-
-function pending() {
-  let reject: (error: Error) => void = () => {};
-  const promise = new Promise((_, no) => {
-    reject = no;
-  });
-  return { promise, reject };
-}
 
 test('no more tasks run at a time than asked for', async () => {
   const seen: number[] = [];

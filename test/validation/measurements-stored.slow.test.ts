@@ -1,8 +1,7 @@
 /** Predictions are recomputed from stored measurements, and a release cannot take a new one. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { answerTimes } from '../../bench/speed/answer-time.ts';
 import { queue } from '../../bench/speed/runs/queue.ts';
 import { RELEASE_VARIABLE } from '../../scripts/shared/measuring.ts';
@@ -14,9 +13,9 @@ import { readApplication } from '../../validation/fidelity/twin/application.ts';
 import { predictStoredTwin } from '../../validation/fidelity/twin/record.ts';
 import { twinSection } from '../../validation/fidelity/twin/section.ts';
 import { runForReal } from '../../validation/rehearse/real-run.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'pgherd-stored-test-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder();
 afterEach(() => vi.unstubAllEnvs());
 
 const json = (path: string | URL) => JSON.parse(readFileSync(path, 'utf8'));

@@ -1,16 +1,7 @@
 /** Runs the lab itself, on two real servers. */
 
 import { spawn } from 'node:child_process';
-import {
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Installation } from '../../validation/rehearse/installation.ts';
@@ -19,6 +10,7 @@ import { planOf } from '../../validation/rehearse/plan/plan.ts';
 import { predict } from '../../validation/rehearse/predict.ts';
 import { ROOT, runForReal } from '../../validation/rehearse/real-run.ts';
 import { rehearsalOf, runOf } from '../../validation/rehearse/rehearsal.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const installed = new Installation();
 const connect = { hosts: 'all', target_session_attrs: 'read-write', connect_timeout: 2 };
@@ -45,8 +37,7 @@ beforeEach(({ skip }) => {
 
 /** Runs the plan with every statement in the servers' logs, which are the test's oracle. */
 async function runWithLogs() {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-rehearse-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   const planned = plan();
   const setup = planned.setup.map((step) =>
     step.kind === 'append' && step.path.endsWith('/postgresql.conf')
@@ -149,7 +140,7 @@ function descendantsOf(pid, all = processes()) {
 }
 
 test('has no route out, and leaves nothing behind after Ctrl-C', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-rehearse-'));
+  const folder = temporaryFolder(onTestFinished);
   const script = join(folder, 'run.mjs');
   writeFileSync(
     script,
@@ -159,7 +150,6 @@ test('has no route out, and leaves nothing behind after Ctrl-C', async () => {
   const command = spawn(process.execPath, [script], { cwd: ROOT });
   onTestFinished(() => {
     command.kill('SIGKILL');
-    rmSync(folder, { recursive: true });
   });
   const patience = { timeout: 120_000, interval: 300 };
   const { namespace, routes } = await vi.waitFor(() => {

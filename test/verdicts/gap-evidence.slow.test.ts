@@ -1,11 +1,11 @@
 /** A gap is decided from what the run did, and a report describes it once. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { plansFor } from '../../src/plans.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
 const BASE = { duration: '2s', warmup: '0s', servers: { pg1: {} } };
@@ -194,8 +194,7 @@ test('an entry of accept_gaps that names nothing gets a warning', () => {
 });
 
 test('a report describes a gap once, however many checks it leaves undecided', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-gaps-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(onTestFinished);
   const file = join(folder, 'db.json');
   const keys = {
     workload: load('select-only'),

@@ -1,10 +1,10 @@
 /** One gap reaches the verdict of every command, and accepting it restores the pass. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { always, arbitraryFaults, invariants, scenarioUnderTest } from '../../src/testing/index.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 import { END, failover, reconnects } from '../serve/verdicts/events.ts';
 import { resultOf } from '../serve/verdicts/replay.ts';
@@ -23,10 +23,9 @@ const SCENARIO = {
 };
 const FAST = 'slo=[latency.p99 < 1s]';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-gaps-'));
+const folder = temporaryFolder();
 const file = join(folder, 'db.json');
 writeFileSync(file, JSON.stringify(SCENARIO));
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const set = (...changes) => changes.flatMap((each) => ['--set', each]);
 

@@ -1,5 +1,5 @@
 /** What the imported applications and the real programs store, and how the report dates it. */
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempDisposableSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -38,11 +38,7 @@ export async function withStored(
   use: (copy: string, names: readonly string[]) => Promise<void>,
 ): Promise<void> {
   if (!existsSync(stored)) return;
-  const copy = mkdtempSync(join(tmpdir(), 'pgherd-stored-'));
-  try {
-    cpSync(stored, copy, { recursive: true });
-    await use(copy, readdirSync(copy).sort());
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
-  }
+  using copy = mkdtempDisposableSync(join(tmpdir(), 'pgherd-stored-'));
+  cpSync(stored, copy.path, { recursive: true });
+  await use(copy.path, readdirSync(copy.path).sort());
 }

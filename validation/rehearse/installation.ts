@@ -67,9 +67,7 @@ export class Installation {
   }
 
   versionOf(name: ProgramName): string {
-    const version = this.versions.get(name) ?? this.askVersion(name);
-    this.versions.set(name, version);
-    return version;
+    return this.versions.getOrInsertComputed(name, () => this.askVersion(name));
   }
 
   /** Throws unless this process may create the lab's namespaces. */

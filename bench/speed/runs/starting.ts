@@ -4,7 +4,7 @@
  * The fastest cached load counts.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -64,27 +64,23 @@ const READ = `
   process.stdout.write(String((performance.now() - began) / 1000));`;
 
 export async function starting(): Promise<Row[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-bench-'));
-  try {
-    const file = join(folder, 'scenario.yaml');
-    writeFileSync(file, JSON.stringify(SCENARIO));
-    const cold = secondsOf(folder, [PROGRAM, 'check', file]).wall;
-    const warm = rounds(() => secondsOf(folder, [PROGRAM, 'check', file]).wall);
-    const own = ['--input-type=module', '-e', READ, file];
-    const read = rounds(() => Number(secondsOf(folder, own).printed));
-    const row = (what: string, seconds: number): Row => ({
-      what: `500 partitions, ten statements: ${what}`,
-      nanoseconds: seconds * 1e9,
-      per: 'start',
-    });
-    return [
-      row('pgherd check, planning with PGlite', cold),
-      row('loading from the plan cache', read),
-      row('pgherd check, from the plan cache', warm),
-    ];
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'pgherd-bench-'));
+  const file = join(folder.path, 'scenario.yaml');
+  writeFileSync(file, JSON.stringify(SCENARIO));
+  const cold = secondsOf(folder.path, [PROGRAM, 'check', file]).wall;
+  const warm = rounds(() => secondsOf(folder.path, [PROGRAM, 'check', file]).wall);
+  const own = ['--input-type=module', '-e', READ, file];
+  const read = rounds(() => Number(secondsOf(folder.path, own).printed));
+  const row = (what: string, seconds: number): Row => ({
+    what: `500 partitions, ten statements: ${what}`,
+    nanoseconds: seconds * 1e9,
+    per: 'start',
+  });
+  return [
+    row('pgherd check, planning with PGlite', cold),
+    row('loading from the plan cache', read),
+    row('pgherd check, from the plan cache', warm),
+  ];
 }
 
 function rounds(measure: () => number): number {

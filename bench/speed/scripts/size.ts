@@ -1,6 +1,6 @@
 /** Times `pgherd size` over 200 candidates at 1,000 tps. Run `npm run build` first. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -23,12 +23,11 @@ size:
 `;
 
 const program = fileURLToPath(new URL('../../../dist/bin/main.js', import.meta.url));
-const cwd = mkdtempSync(join(tmpdir(), 'pgherd-size-'));
-writeFileSync(join(cwd, 'bench.yaml'), SCENARIO);
+using cwd = mkdtempDisposableSync(join(tmpdir(), 'pgherd-size-'));
+writeFileSync(join(cwd.path, 'bench.yaml'), SCENARIO);
 const started = performance.now();
 const words = [program, 'size', 'bench.yaml', '--jobs', '2', ...process.argv.slice(2)];
 const env = { ...process.env, ...UNCACHED };
-const { status } = spawnSync(process.execPath, words, { cwd, env, stdio: 'inherit' });
+const { status } = spawnSync(process.execPath, words, { cwd: cwd.path, env, stdio: 'inherit' });
 console.log(`\n${((performance.now() - started) / 1000).toFixed(1)} s on 2 threads`);
-rmSync(cwd, { recursive: true });
 process.exitCode = status ?? 1;

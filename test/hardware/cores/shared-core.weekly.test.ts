@@ -85,8 +85,7 @@ describe.each(SCHEDULERS)('%s', (scheduler) => {
   const runs = new Map<string, Promise<Figures>>();
   const model: Source = (sessions) => {
     const key = JSON.stringify(sessions);
-    if (!runs.has(key)) runs.set(key, simulated(scheduler, sessions));
-    return runs.get(key);
+    return runs.getOrInsertComputed(key, () => simulated(scheduler, sessions));
   };
   const errorOf = async (figure: (of: Source) => Promise<number>): Promise<number> =>
     Math.abs((await figure(model)) / (await figure(measured)) - 1);

@@ -67,7 +67,7 @@ test('sorted bounds agree with a plain sorted list', () => {
   list.sort((a, b) => a.bound - b.bound);
   for (let i = 0; i < 2000; i++) {
     const position = random.uniform() * 1.1e6;
-    const below = list.filter(({ bound }) => bound <= position).at(-1);
+    const below = list.findLast(({ bound }) => bound <= position);
     const above = list.find(({ bound }) => bound > position);
     expect(bounds.floor(position)).toBe(below?.entry ?? -1);
     expect(bounds.above(position)).toBe(above?.bound ?? Number.POSITIVE_INFINITY);

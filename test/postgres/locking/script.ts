@@ -78,8 +78,7 @@ export function playScript(script: string, settings: Record<string, number> = {}
   const sessions = new Map<string, Session>();
   for (const line of script.trim().split('\n')) {
     const [, at, name, command] = /^\s*(\d+) (\w) (.*)$/.exec(line)!;
-    const session = sessions.get(name!) ?? new Session(manager);
-    sessions.set(name!, session);
+    const session = sessions.getOrInsertComputed(name!, () => new Session(manager));
     session.steps.push({ at: Number(at), command: command! });
   }
   const log: string[] = [];

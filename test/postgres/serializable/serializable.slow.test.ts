@@ -39,8 +39,7 @@ function run(actions: readonly Action[], aidOf: (row: number) => number, level: 
   const answers = new Map<number, Answer[]>();
   for (const line of log) {
     const [at, client, text] = line.split(/[ :]+/);
-    const own = answers.get(Number(client)) ?? [];
-    answers.set(Number(client), own);
+    const own = answers.getOrInsert(Number(client), []);
     own.push({ at: Number(at), text: text! });
   }
   for (const own of answers.values()) own.shift(); // BEGIN's
@@ -99,7 +98,7 @@ function committed(actions: readonly Action[], answers: Map<number, Answer[]>): 
  * Whether one transaction must precede another, by a write-read, read-write or write-write edge.
  */
 function precedes(a: Committed, b: Committed): boolean {
-  const meets = (x: ReadonlySet<number>, y: ReadonlySet<number>) => [...x].some((r) => y.has(r));
+  const meets = (x: ReadonlySet<number>, y: ReadonlySet<number>) => !x.isDisjointFrom(y);
   if (a.committedAt <= b.snapshotAt) return meets(a.writes, b.reads) || meets(a.writes, b.writes);
   if (meets(a.reads, b.writes) && b.committedAt > a.snapshotAt) return true;
   return meets(a.writes, b.writes) && a.committedAt < b.committedAt;

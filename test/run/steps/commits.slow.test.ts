@@ -1,13 +1,12 @@
 /** The commits of steps in the ledger. The oracle is the rows that the final primary returns. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { loadScenarioFile } from '../../../src/plans.ts';
 import { simulate } from '../../../src/run/simulate.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-step-commits-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const SYNCHRONOUS = 'postgresql: {synchronous_standby_names: pg2}';
 const WORKLOAD =

@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { loadScenarioFile } from '../../../src/plans.ts';
 import { simulate } from '../../../src/run/simulate.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { pgherdInProcess } from '../../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-steps-'));
+const folder = temporaryFolder();
 const file = join(folder, 'steps.yaml');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const OPENING = `servers: {pg1: {}, pg2: {standby_of: pg1}}
 steps:

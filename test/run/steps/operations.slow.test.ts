@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { pgherdInProcess } from '../../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-operations-'));
+const folder = temporaryFolder();
 const file = join(folder, 'steps.yaml');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const OPENING = `servers: {pg1: {}, pg2: {standby_of: pg1}, pg3: {standby_of: pg1}}
 steps:

@@ -1,12 +1,11 @@
 /** A server shows only what its own WAL contains. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { pgherdInProcess } from '../../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-received-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const WORKLOAD =
   'workload: {pgbench: {scale: 1}, clients: {app: {count: 1, rate: 5/s, connect: pg1}}}';

@@ -1,16 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PGlite } from '@electric-sql/pglite';
 import { pageinspect } from '@electric-sql/pglite/contrib/pageinspect';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { loadScenarioFile } from '../../../src/plans.ts';
 import { simulate } from '../../../src/run/simulate.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { pgherdInProcess } from '../../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-system-'));
+const folder = temporaryFolder();
 const file = join(folder, 'steps.yaml');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 async function runSteps(steps: string, expectedStatus = 0): Promise<string> {
   const opening = `servers: {pg1: {}, pg2: {standby_of: pg1, slot: true}}

@@ -47,8 +47,7 @@ function replay(events, spec) {
     return members.get(name) ?? null;
   };
   const connectionOf = (id) => {
-    if (!connections.has(id)) connections.set(id, { ...NEW_CONNECTION });
-    return connections.get(id);
+    return connections.getOrInsert(id, { ...NEW_CONNECTION });
   };
 
   const kinds = {

@@ -98,7 +98,7 @@ describe('partman.run_maintenance', () => {
     const clients = [{ ...writer, every: '100ms' }, ...calls.map((at) => job(`${at * 1000}ms`))];
     const found = await play(postgres(), base({ partitions, clients, seconds }));
     const ends = Array.from({ length: 14 }, (_, i) => 2 * i + 2);
-    expect(ends.filter((each) => found.isAttached(part(each - 2))).at(-1)).toBe(end);
+    expect(ends.findLast((each) => found.isAttached(part(each - 2)))).toBe(end);
     expect(new Set(found.failures)).toEqual(new Set(['23514'])); // from 10 s on
   });
 

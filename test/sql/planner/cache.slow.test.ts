@@ -1,9 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { PGHERD } from '../../../scripts/shared/program.ts';
 import { cacheFolder } from '../../../src/platform/cache-folder.ts';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
@@ -12,15 +11,12 @@ import { ask } from '../../../src/sql/planner/ask.ts';
 import { planFile, planKey, readPlans, SHIPPED } from '../../../src/sql/planner/cache.ts';
 import type { PlanSources } from '../../../src/sql/planner/plans.ts';
 import { modelWith } from '../../../src/workers/simulator-model.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-let folder = '';
+const folder = temporaryFolder();
 const server = planningServer();
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'pgherd-plans-'));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const TEXT = `
 network: {zones: {a: us-east-1}}
@@ -73,14 +69,13 @@ describe('cached plans', () => {
   });
 
   it('are made again by another version of PGlite, once', async () => {
-    const own = mkdtempSync(join(tmpdir(), 'pgherd-plans-'));
+    const own = temporaryFolder(onTestFinished);
     const starts = [];
     for (const version of ['0.5.16', '0.5.17', '0.5.17', '0.5.16']) {
       const sources = { ...counted(), folders: [own], keep: own, version: () => version };
       await digest(sources);
       starts.push(sources.starts);
     }
-    rmSync(own, { recursive: true });
     expect(starts).toEqual([1, 1, 0, 0]);
   });
 
@@ -100,14 +95,13 @@ describe('cached plans', () => {
   });
 
   it('are ignored if a warning declares no gap', () => {
-    const own = mkdtempSync(join(tmpdir(), 'pgherd-plans-'));
+    const own = temporaryFolder(onTestFinished);
     const answer = readPlans([SHIPPED], readdirSync(SHIPPED)[0]!.replace('.json', ''))!;
     const warning = { at: { kind: 'schema' }, offset: -1, subject: 'a trigger', message: 'is off' };
     const found = [warning, { ...warning, gap: 'work' }].map((each) => {
       writeFileSync(join(own, 'key.json'), planFile({ ...answer, warnings: [each as never] }));
       return readPlans([own], 'key') !== undefined;
     });
-    rmSync(own, { recursive: true });
     expect(found).toEqual([false, true]);
   });
 

@@ -1,10 +1,10 @@
 /** Hashed subqueries and hash indexes, against PostgreSQL 18 with the data of a benchmark kit. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { PGHERD } from '../../../scripts/shared/program.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 
 const SCENARIO = `
 duration: 1s
@@ -35,8 +35,7 @@ workload:
 const REAL_INDEX_BYTES = 8_404_992;
 
 test('filters pass the rows of their subquery, and a hash index has a size', () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'pgherd-hashing-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = temporaryFolder(onTestFinished);
   writeFileSync(join(cwd, 'docs.yaml'), SCENARIO);
   const env = { ...process.env, XDG_CACHE_HOME: cwd };
   const words = [PGHERD, 'run', 'docs.yaml', '--json', '-'];

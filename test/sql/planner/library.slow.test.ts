@@ -1,13 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { filesBeside, loadScenarioFile, plansFor } from '../../../src/plans.ts';
 import { formatProblem, type Loaded, loadScenario } from '../../../src/run/index.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
 
 const server = planningServer();
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-library-'));
+const folder = temporaryFolder();
 const path = join(folder, 'notes.yaml');
 const TEXT = `servers: {pg1: {}}
 workload:
@@ -22,7 +22,6 @@ writeFileSync(join(folder, 'sql/schema.sql'), 'CREATE TABLE notes (id bigint PRI
 writeFileSync(join(folder, 'sql/read.sql'), 'SELECT * FROM notes WHERE id = $1;');
 
 afterEach(() => vi.unstubAllEnvs());
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const rowsOf = (loaded: Loaded) =>
   loaded.ok

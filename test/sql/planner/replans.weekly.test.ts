@@ -36,8 +36,7 @@ async function load(workload, servers = {}, postgresql = { autovacuum: 'off' }, 
 /** The median latency and the mean buffers of the transaction `query` in the last two seconds. */
 function measure(...scenario) {
   const key = JSON.stringify(scenario);
-  if (!measured.has(key)) measured.set(key, run(scenario));
-  return measured.get(key);
+  return measured.getOrInsertComputed(key, () => run(scenario));
 }
 
 async function run(scenario) {

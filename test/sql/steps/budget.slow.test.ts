@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { pgherdInProcess } from '../../helpers/in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-budget-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 function runSteps(...steps: object[]) {
   const file = join(folder, 'steps.yaml');

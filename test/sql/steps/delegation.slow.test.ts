@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { loadScenarioFile } from '../../../src/plans.ts';
 import { layOutTranscript } from '../../../src/report/transcript/lines.ts';
 import { simulate } from '../../../src/run/simulate.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-delegation-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const TABLE =
   "CREATE TABLE t (id int PRIMARY KEY, s text); INSERT INTO t VALUES (1, 'é'), (2, 'b')";

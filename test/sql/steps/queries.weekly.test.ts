@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { PGlite } from '@electric-sql/pglite';
@@ -12,8 +11,9 @@ import { immediately } from '../../../src/sql/compile/steps/expressions/expressi
 import { openQuery } from '../../../src/sql/compile/steps/queries/index.ts';
 import { loadParser, parseSql } from '../../../src/sql/parse/parser.ts';
 import { createDatabase } from '../../../src/sql/planner/empty-cluster.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pgherd-queries-'));
+const folder = temporaryFolder();
 let database: PGlite;
 let typeNames: Map<number, string>;
 
@@ -26,10 +26,7 @@ beforeAll(async () => {
   typeNames = new Map(rows);
 }, 120_000);
 
-afterAll(async () => {
-  rmSync(folder, { recursive: true });
-  await database.close();
-});
+afterAll(() => database.close());
 
 async function runSteps(steps: readonly object[], cluster: object = { servers: { pg1: {} } }) {
   const file = join(folder, 'steps.yaml');

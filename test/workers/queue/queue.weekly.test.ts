@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DIST, PGHERD, withoutProgress } from '../../../scripts/shared/program.ts';
 import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
 import { stubIo } from '../../cli/stub.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { type Pgherd, until } from './processes.ts';
 import { built, Site } from './site.ts';
 
@@ -30,7 +30,7 @@ workload:
 slo: [latency.p99 < 50ms]
 `;
 
-const root = mkdtempSync(join(tmpdir(), 'pgherd-queue-'));
+const root = temporaryFolder();
 const away = join(root, 'workers');
 const small = join(root, 'small.yaml');
 const threads = threadExecutor(new URL('workers/worker.js', DIST));
@@ -51,7 +51,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await site.close();
   server.stop();
-  rmSync(root, { recursive: true, force: true });
 });
 
 async function pgherd(words: readonly string[], execute = threads) {

@@ -1,14 +1,14 @@
-import { appendFileSync, cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DIST } from '../../../scripts/shared/program.ts';
 import { RealPostgres } from '../../../scripts/shared/real-postgres.ts';
+import { temporaryFolder } from '../../helpers/folder.ts';
 import { sleepingWorker, until } from './processes.ts';
 import { Site } from './site.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'pgherd-queue-'));
+const root = temporaryFolder();
 const sites: Site[] = [];
 let server: RealPostgres;
 let crashing: RealPostgres;
@@ -28,7 +28,6 @@ afterAll(async () => {
   await Promise.all(sites.map((site) => site.close()));
   server.stop();
   crashing.stop();
-  rmSync(root, { recursive: true, force: true });
 });
 
 describe.concurrent('the queue', () => {

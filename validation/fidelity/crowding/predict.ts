@@ -80,8 +80,7 @@ export function modelOf(processor: object = {}): (load: Load) => number {
   const rateOf = ({ script, busy, idle, pooled }: Load): number => {
     const load = { script, busy, idle, pooled };
     const key = JSON.stringify(load);
-    if (!rates.has(key)) rates.set(key, simulatedRate(load, processor));
-    return rates.get(key)!;
+    return rates.getOrInsertComputed(key, () => simulatedRate(load, processor));
   };
   return (load) =>
     rateOf(load) / rateOf({ ...load, busy: REFERENCE_SESSIONS, idle: 0, pooled: false });

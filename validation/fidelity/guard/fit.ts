@@ -2,7 +2,7 @@
  * `node validation/fidelity/guard/fit.ts [APPLICATION]...`: fits the stored imports with the built
  * command, in one to two CPU minutes each, and writes the `parameters.json` of `imports.ts`.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -43,11 +43,7 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 for (const application of chosen.length > 0 ? chosen : all) {
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-guard-'));
-  try {
-    const parameters = await parametersOf(application, folder);
-    writeRecord(PARAMETERS, { ...readRecord<object>(PARAMETERS), [application]: parameters });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'pgherd-guard-'));
+  const parameters = await parametersOf(application, folder.path);
+  writeRecord(PARAMETERS, { ...readRecord<object>(PARAMETERS), [application]: parameters });
 }

@@ -1,6 +1,6 @@
 /** Measures a kit on a scratch server of its own, with the runner of `pgherd benchmark`. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findBinaries, RealPostgres } from '../../../scripts/shared/real-postgres.ts';
@@ -43,21 +43,17 @@ export async function withServers(
 ): Promise<void> {
   if (tasks.length === 0) return;
   process.setMaxListeners(process.getMaxListeners() + jobs);
-  const folder = mkdtempSync(join(tmpdir(), 'pgherd-workloads-'));
-  const template = join(folder, 'data');
-  try {
-    const first = await RealPostgres.start({ ...SETTINGS, ...FOR_SERVER });
-    first.sql('postgres', 'CREATE EXTENSION pg_stat_statements; VACUUM (FREEZE, ANALYZE)');
-    first.stopAndKeep(template);
-    for (let from = 0; from < tasks.length; from += jobs) {
-      const batch = tasks.slice(from, from + jobs);
-      const servers: RealPostgres[] = [];
-      while (servers.length < batch.length) servers.push(await RealPostgres.startCopy(template));
-      await Promise.all(batch.map((task, i) => task(servers[i]!)));
-      for (const server of servers) server.stop();
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'pgherd-workloads-'));
+  const template = join(folder.path, 'data');
+  const first = await RealPostgres.start({ ...SETTINGS, ...FOR_SERVER });
+  first.sql('postgres', 'CREATE EXTENSION pg_stat_statements; VACUUM (FREEZE, ANALYZE)');
+  first.stopAndKeep(template);
+  for (let from = 0; from < tasks.length; from += jobs) {
+    const batch = tasks.slice(from, from + jobs);
+    const servers: RealPostgres[] = [];
+    while (servers.length < batch.length) servers.push(await RealPostgres.startCopy(template));
+    await Promise.all(batch.map((task, i) => task(servers[i]!)));
+    for (const server of servers) server.stop();
   }
 }
 
