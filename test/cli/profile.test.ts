@@ -1,9 +1,9 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import { model } from '../../src/workers/simulator-model.ts';
+import { temporaryFolder } from '../helpers/folder.ts';
 
 const TEXT = `
 hardware: {m: {cores: 2, profile: mine.json}}
@@ -14,7 +14,7 @@ workload:
 `;
 
 async function load(profile: string | null) {
-  const folder = mkdtempSync(join(tmpdir(), 'profile-'));
+  const folder = temporaryFolder(onTestFinished);
   if (profile !== null) writeFileSync(join(folder, 'mine.json'), profile);
   const loaded = await model.load({ file: join(folder, 'scenario.yaml'), text: TEXT }, []);
   return loaded.ok ? [] : loaded.problems.map((each) => formatProblem(each).replaceAll(folder, ''));

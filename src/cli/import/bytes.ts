@@ -59,20 +59,19 @@ export class SourceBytes {
     return UNPACKERS.find(([magic]) => magic.test(start))?.[1];
   }
 
-  /** The start of the text, unpacked if need be; empty if that fails. */
+  /** The start of the text, unpacked if need be and as far as possible. */
   start(): string {
     const codec = CODECS.get(this.unpacker ?? '');
     if (!codec) return legacyHookDecode(this.head);
     const options = { finishFlush: codec.finishFlush, maxOutputLength: MOST_START_BYTES };
+    let text = Buffer.alloc(0);
     try {
-      for (let bytes = 1024; ; bytes *= 2) {
-        const text = codec.sync(this.head.subarray(0, bytes), options);
-        if (text.length >= HEAD || bytes >= this.head.length)
-          return legacyHookDecode(text.subarray(0, HEAD));
-      }
+      for (let bytes = 1; text.length < HEAD && bytes < 2 * this.head.length; bytes *= 2)
+        text = codec.sync(this.head.subarray(0, bytes), options);
     } catch {
-      return '';
+      // The text before the damage still shows the format.
     }
+    return legacyHookDecode(text.subarray(0, HEAD));
   }
 
   /** The whole text, as it is stored; null if it has more than `mostBytes`. */
