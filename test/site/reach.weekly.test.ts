@@ -21,8 +21,12 @@ const ONWARD = /^(Next step|Next run|Now under load|To the question)$/;
 const findButton = (page: Page, name: string | RegExp): Locator =>
   page.getByRole('button', { name, exact: true });
 
+const waitForFrame = (page: Page): Promise<number> =>
+  page.evaluate(() => new Promise(requestAnimationFrame));
+
 /** Runs in the page. Returns why a click on the control would fail, or null. */
 async function findObstacle(control: Element): Promise<string | null> {
+  // A diagram fits itself one frame after its container has changed.
   await new Promise(requestAnimationFrame);
   scrollTo(0, 0);
   const { left, right, top, bottom, width, height } = control.getBoundingClientRect();
@@ -54,6 +58,8 @@ async function expectReachable(control: Locator, place: string, sizes = SIZES): 
   const isLarge = page.viewportSize()!.width === sizes.at(-1)!.width;
   for (const size of isLarge ? sizes.toReversed() : sizes) {
     await page.setViewportSize(size);
+    // The page learns its size in the next frame, and may then replace the control's element.
+    await waitForFrame(page);
     const message = `${place} at ${size.width} × ${size.height}`;
     expect.soft(await control.evaluate(findObstacle), message).toBeNull();
     expect.soft(await mainLines.evaluateAll(listHidden), message).toEqual([]);
@@ -114,6 +120,6 @@ test('a slide shows a failed statement and the main line of its error', async ()
   await findButton(page, 'Present').click();
   const lines = page.locator('.latest').getByText(/SELECT balance|^FATAL/);
   await lines.nth(1).waitFor();
-  await page.evaluate(() => new Promise(requestAnimationFrame));
+  await waitForFrame(page);
   expect(await lines.evaluateAll(listHidden)).toEqual([]);
 });
