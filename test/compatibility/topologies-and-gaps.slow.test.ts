@@ -1,4 +1,4 @@
-/** The topologies, gaps, accepted risks and sessions that 541b534b wrote keep their meaning. */
+/** The topologies, gaps, accepted risks and sessions and results of 0.9.0 keep their meaning. */
 import { cpSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { jsonFields, missingFields } from '../../scripts/compatibility/json-fields.ts';
@@ -8,7 +8,8 @@ import { Workspace } from '../import/harness.ts';
 import { load } from '../scenario/support.ts';
 
 const work = new Workspace(planningServer());
-cpSync(new URL('v1/541b534b/', import.meta.url), work.folder, { recursive: true });
+for (const commit of ['541b534b', '995558fa'])
+  cpSync(new URL(`v1/${commit}/`, import.meta.url), work.folder, { recursive: true });
 
 const scenarioOf = (name: string) => load(work.read(name), { plans: () => undefined }).scenario;
 
@@ -107,4 +108,47 @@ test('a saved session moves to the standby only after its host is switched on', 
     { server: 'pg1', result: { rows: [['f']] } },
     { server: 'pg2', result: { rows: [['t']] } },
   ]);
+});
+
+describe('the optional fields of a result', () => {
+  const drill = (name: string, failure: string) =>
+    repeat(`${name}.json`, `drill ${name}.yaml --failure ${failure} --moments 1 --no-remedies`, 0);
+
+  test('name the check that keeps a capacity below the rule of thumb', async () => {
+    const line = 'capacity measured.yaml --no-confirm --transactions 300';
+    const [{ ruleOfThumb }] = (await repeat('measured.json', line, 1)).variants;
+    expect(ruleOfThumb.lowerBecause).toEqual({ kind: 'check', name: 'latency.p99 < 30ms' });
+  });
+
+  test('name the crashed standby that an invariant exempts', async () => {
+    const [{ invariants }] = (await repeat('exempt.json', 'run exempt.yaml', 0)).runs;
+    expect(invariants).toMatchObject([{ exemptions: [expect.stringContaining('pg2')] }]);
+  });
+
+  test('give a delayed standby, and the link that limits a restore', async () => {
+    const [{ delayedStandby, restore }] = (await drill('distant', 'mistake')).failures;
+    expect(delayedStandby).toEqual({ server: 'late', delaySeconds: 20 * 60, isInTime: false });
+    expect(restore).toMatchObject({ zone: 'b', linkBytesPerSecond: 100e6 / 8 });
+  });
+
+  test('say that only the copy of the backups outlives a region', async () => {
+    const [{ restore }] = (await drill('copied', 'region')).failures;
+    expect(restore).toMatchObject({ isFromCopy: true, waitsForFullSegment: true });
+  });
+
+  test('say how a person shortens the outage of each zone', async () => {
+    expect((await drill('pair', 'zone')).failures).toMatchObject([
+      { id: 'zone:a', shortenedBy: 'promotion' },
+      { id: 'zone:b', shortenedBy: 'repair' },
+    ]);
+  });
+
+  test('give a growing load, and the restore rate that would meet the RTO', async () => {
+    const line =
+      'compare --designs single+own --load 100/s --data 3TB --growth 2x/year ' +
+      '--survive zone --rto 5h --estimate';
+    const { growsLoad, fasterRestore } = await repeat('growth.json', line, 3);
+    expect([growsLoad, fasterRestore.design]).toEqual([true, 'single+own']);
+    expect(fasterRestore.bytesPerSecond).toBeGreaterThan(fasterRestore.assumed);
+  });
 });
