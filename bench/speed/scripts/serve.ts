@@ -89,7 +89,7 @@ async function simulatedLatency(script: string): Promise<number> {
 refuseDuringRelease();
 const rounds = Number(process.argv[2] ?? USUAL_ROUNDS);
 if (!Number.isInteger(rounds) || rounds < 1)
-  throw new Error('the number of rounds must be a positive integer, as in `speed.ts 5`');
+  throw new Error('the number of rounds must be a positive integer, as in `serve.ts 5`');
 // Both sides must run the same PostgreSQL.
 process.env['PGHERD_PG_BIN'] = findBinaries();
 
