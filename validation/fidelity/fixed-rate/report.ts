@@ -9,10 +9,10 @@ export const REPORT: URL = new URL('../../../reports/fixed-rates.md', import.met
 
 const METHOD = `# Latency at fixed rates
 
-\`npm run validate:fixed-rates\` writes this report. It compares real latencies under \`pgbench
---rate\` with
-the range that pgherd states for the same load. A closed loop sends nothing while its server
-stalls, so the [other benchmarks](fidelity.md#error-ranges) hide what these can show.
+\`npm run validate:fixed-rates\` writes this report. It compares real latencies under
+\`pgbench --rate\` with the range that pgherd states for the same load. A closed loop sends nothing
+while its server stalls, so the [other benchmarks](fidelity.md#error-ranges) hide what these can
+show.
 Writes to large data have no upper limit because of the runs by Vondra, so those are no test.
 
 - The published runs are replayed like the [cloud results](fidelity.md#published-cloud-results),
