@@ -35,15 +35,10 @@ import { unreachableRates } from './unreachable-rates.ts';
 import { expandDesign } from './wiring/expand.ts';
 import { expandWorkloads } from './workloads/expand.ts';
 
-interface WrittenSections {
-  /** These sections as written. Kept for programs that read them; pgherd uses the resolved ones. */
-  readonly other: Pick<ScenarioFile, 'proxysql' | 'cache' | 'citus' | 'shards' | 'multi_primary'>;
-}
-
 declare module '../scenario/catalog-types.ts' {
   interface CatalogTypes {
     sections: typeof SECTIONS;
-    fields: ListedFields & WrittenSections;
+    fields: ListedFields;
     target: ListedTarget;
     storage: typeof STORAGE_SCHEMA;
     faultSchemas: typeof FAULT_SCHEMAS;
@@ -81,11 +76,7 @@ export const catalog: Catalog = {
   missingEndpoint: (section) => MANAGERS.find(({ name }) => name === section)?.missingEndpoint,
   layout: (context, servers) =>
     COMPONENTS.flatMap((each) => each.layout?.(context, servers) ?? [])[0],
-  resolve(resolving) {
-    const { proxysql, cache, citus, shards, multi_primary } = resolving.context.file;
-    const other = { proxysql, cache, citus, shards, multi_primary };
-    return Object.assign({ other }, ...COMPONENTS.map((each) => each.resolve(resolving)));
-  },
+  resolve: (resolving) => Object.assign({}, ...COMPONENTS.map((each) => each.resolve(resolving))),
   faultKinds: Object.keys(FAULT_SCHEMAS),
   settingsReadBy: (kind) => definitionOf({ kind }).readsSettings ?? [],
   resolveFault: (kind, given, reader) => definitionOf({ kind }).resolve(given, reader),
