@@ -176,6 +176,23 @@ test('only the judge decides a check', () => {
   expect(readers.filter((path) => folderOf(path) !== 'measure')).toEqual([]);
 });
 
+const SEARCHES_PROSE = new RegExp(
+  '\\b(?:text|message|reason|title|label|summary|why|what|said)\\??' +
+    "\\.(?:startsWith|endsWith|includes|replace)\\(['`/][^'`/\\n]*(?:[a-z]{2} | [a-z]{2})",
+);
+/** These read the messages of other programs, real or simulated. */
+const READS_OTHERS =
+  /schema\/issues|sql\/|import\/(?:dump|log)|serve\/real|proxysql|cli\/hints|broken-stream/;
+/** These only adjust the grammar of a sentence, or know a requirement by its text. */
+const READS_OWN =
+  /report\/(?:answer\/occasion|designs\/answer|metric-words|undecided)|investigation\/requirements/;
+
+test("no code searches pgherd's own sentences for a phrase", () => {
+  const paths = SOURCES.filter((file) => SEARCHES_PROSE.test(file.uncommented)).map((f) => f.path);
+  expect(paths.filter((path) => !READS_OTHERS.test(path) && !READS_OWN.test(path))).toEqual([]);
+  expect("path.text.startsWith('No client')").toMatch(SEARCHES_PROSE);
+});
+
 /** Returns the module's variables that can carry state from one call to the next. */
 function moduleState({ path, uncommented }) {
   const declarations = uncommented.matchAll(/^(?:export )?(const|let|var) (\w+)[^=;]*=?\s*(.*)/gm);

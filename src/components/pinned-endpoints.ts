@@ -38,7 +38,7 @@ function canFailOver(scenario: Scenario, name: string): boolean {
  */
 export function findPinnedEndpoints(
   scenario: Scenario,
-  ofClients: readonly ConnectTarget[],
+  ofClients: readonly ConnectTarget[] = clientTargets(scenario),
 ): Pinned[] {
   const endpoints = endpointsOf(scenario);
   const used = [...endpointsUsed(scenario, ofClients)];
@@ -61,17 +61,18 @@ export function findPinnedEndpoints(
 }
 
 /** Returns a warning for each pinned endpoint. */
-export function pinnedEndpoints(
-  scenario: Scenario,
-  ofClients = clientTargets(scenario),
-): Finding[] {
-  return findPinnedEndpoints(scenario, ofClients).map(({ name, server, follower, path }) => {
+export function pinnedEndpoints(scenario: Scenario): Finding[] {
+  return findPinnedEndpoints(scenario).map((pinned) => {
+    const { follower, path } = pinned;
     const remedy = follower
       ? `name ${follower} instead`
       : 'add `haproxy`, `dns` or `vip` and name that instead';
-    const why =
-      `keeps ${name} on ${server} after a failover, so its clients cannot write to the new ` +
-      `primary; ${remedy}`;
-    return { path, why };
+    return { path, why: `${describePinning(pinned)}; ${remedy}` };
   });
+}
+
+/** Says what the configuration does with a pinned endpoint, without the subject. */
+export function describePinning({ name, server }: Pinned): string {
+  const harm = 'its clients cannot write to the new primary';
+  return `keeps ${name} on ${server} after a failover, so ${harm}`;
 }

@@ -7,6 +7,15 @@ import type { Endpoint } from './tcp.ts';
 /** The owner of a process: the name of its job, such as `the checkpointer`, or its object. */
 export type ProcessOwner = string | object;
 
+/** The names of the jobs that diagnoses tell apart. */
+export const JOBS = {
+  checkpoint: 'a checkpoint',
+  preparedTransaction: 'a prepared transaction',
+  replay: 'WAL replay',
+  walReceiver: 'the walreceiver',
+  walWriting: 'the writing of WAL',
+} as const;
+
 /** A request that a disk has scheduled, with the parts of its latency. */
 export interface ScheduledRequest {
   readonly kind: DiskRequest;

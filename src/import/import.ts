@@ -260,8 +260,7 @@ class Revision {
     const isRequired = section === 'workload' ? path.length < 3 : isPrimary;
     if (section === undefined || isRequired) return false;
     this.removedPaths.push(path);
-    this.inputs.draft.notes.warning(
-      '',
+    this.inputs.draft.notes.dropped(
       `left out of the scenario: ${problemText(problem)}`,
       gapOfKey(path),
     );

@@ -27,6 +27,8 @@ export interface Note {
   readonly text: string;
   /** Set on the warning that files were skipped. */
   readonly skips?: Skip;
+  /** Set on a warning that a part of the cluster is left out, whichever file it came from. */
+  readonly dropsPart?: true;
   /** Set on a warning that the scenario may be safer than the cluster. */
   readonly isOptimistic?: true;
   /** Set on a note that leaves a gap, so that no requirement which it affects can pass. */
@@ -72,6 +74,10 @@ export class Notes {
 
   warning(source: string, text: string, gap: DeclaredGap): void {
     this.add(declared({ kind: 'warning', source, text }, gap));
+  }
+
+  dropped(text: string, gap: DeclaredGap): void {
+    this.add(declared({ kind: 'warning', source: '', text, dropsPart: true }, gap));
   }
 
   /** Notes a guess that sets no key of the scenario. */

@@ -16,6 +16,8 @@ export interface Symptom {
   readonly text: string;
   /** Set if it only gives the usual time of all the group's requests. */
   readonly isSteady?: true;
+  /** For growth that no check asked about: the server, and the table unless it is WAL. */
+  readonly pile?: { readonly server: string; readonly table: string | null };
 }
 
 /** The end of the chain: an injected fault, a limit, a setting or a trait of the workload. */
@@ -33,6 +35,8 @@ export interface RootCause {
   readonly awaited?: string;
   /** Set if the requests only pause after a failure, which has a cause of its own. */
   readonly isAfterEffect?: true;
+  /** Set if `text` says that the load has risen. */
+  readonly hasLoadRisen?: true;
   /** The cause with which the harm began, if this one has only made it last. */
   readonly origin?: RootCause;
 }

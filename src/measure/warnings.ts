@@ -84,6 +84,8 @@ export interface Warned {
   warnings: string[];
   /** The same warnings with their codes; absent if there are none. */
   codedWarnings?: Warning[];
+  /** The names in `accept_gaps` of the warnings' subjects that are no keys. Not in the JSON. */
+  gapNames?: Readonly<Record<string, string>>;
 }
 
 /** Returns the fields of a result that has these warnings. */

@@ -4,6 +4,7 @@
  * promote and rewind it; each operation follows Postgres's steps and waits in order.
  */
 
+import { JOBS } from '../hardware/observation.ts';
 import { Endpoint, type Listener, type Packet } from '../hardware/tcp.ts';
 import {
   Mailbox,
@@ -384,7 +385,7 @@ export class Instance {
       this.receiverProcess = server.host.spawn(
         this.receiver!.run(),
         server.group,
-        'the walreceiver',
+        JOBS.walReceiver,
       );
     }
   }

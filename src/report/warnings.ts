@@ -3,7 +3,7 @@
 import { counted } from '../kernel/format.ts';
 import { quotedName } from '../measure/names.ts';
 import type { RunResult } from '../measure/result.ts';
-import { gapName, gapSubjectOf, isAccepted, subjectsOf } from '../measure/uncertainty/gaps.ts';
+import { gapSubjectOf, isAccepted, subjectsOf } from '../measure/uncertainty/gaps.ts';
 import { wholeCauseOf } from '../measure/unfinished/warnings.ts';
 import { codedWarnings, type Warning } from '../measure/warnings.ts';
 import { isTextAbout } from '../scenario/checks/concerns.ts';
@@ -136,7 +136,7 @@ export function briefWarnings(report: Report): { shown: Note[]; rest: Note[] } {
     !isAnswered(warning) &&
     !isStatedHarm(warning, run) &&
     !isClosed(warning, run) &&
-    !(warning.gap && described.includes(gapSubjectOf(warning))) &&
+    !(warning.gap && described.includes(gapSubjectOf(warning, run.gapNames))) &&
     !isAcceptedLimit(warning, run) &&
     (warning.code !== 'inexact-cost' || statesCost(report));
   const reduced = runs.map((run): RunResult => {
@@ -159,9 +159,9 @@ function isStatedHarm(warning: Warning, { unfinished = [] }: RunResult): boolean
 }
 
 /** Whether a warning is about a limit of the model whose key is in the scenario's `accept_gaps`. */
-function isAcceptedLimit(warning: Warning, { acceptedGaps = [] }: RunResult): boolean {
+function isAcceptedLimit(warning: Warning, { acceptedGaps = [], gapNames }: RunResult): boolean {
   if (!LIMITS.includes(warning.code) || !('subject' in warning) || !warning.subject) return false;
-  return isAccepted(gapName(warning.subject), acceptedGaps);
+  return isAccepted(gapSubjectOf(warning, gapNames), acceptedGaps);
 }
 
 /** Whether a short report can have a cost: in its bill, conclusion, rows or checks. */
@@ -176,10 +176,10 @@ function statesCost({ runs, showsBill, conclusion }: Report): boolean {
 }
 
 /** Whether a warning is about input whose gap the run has closed, or the user has accepted. */
-function isClosed(warning: Warning, { gaps = [] }: RunResult): boolean {
+function isClosed(warning: Warning, { gaps = [], gapNames }: RunResult): boolean {
   const { code, gap = 'none' } = warning;
   if (!['model-limit', 'ignored-key'].includes(code) || gap === 'none') return false;
-  return !gaps.some(({ subject }) => subject === gapSubjectOf(warning));
+  return !gaps.some(({ subject }) => subject === gapSubjectOf(warning, gapNames));
 }
 
 /** Returns each warning not in `known` once, by rank, naming its variants unless all have it. */

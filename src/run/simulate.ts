@@ -25,7 +25,7 @@ import { isAbout } from '../scenario/checks/concerns.ts';
 import { type Comparison, evaluate, metricsOf } from '../scenario/checks/expression.ts';
 import { billWarnings } from '../scenario/lint/load.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
-import { resultWarning } from '../scenario/problem.ts';
+import { gapNamesField, resultWarning } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import { faultBillWarnings } from './billing/fault-warnings.ts';
 import { regionWarnings } from './billing/region-warnings.ts';
@@ -231,6 +231,7 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     ...judged,
     ...(scenario.acceptedGaps.length > 0 && { acceptedGaps: scenario.acceptedGaps }),
     invariants,
+    ...gapNamesField(run.warnings),
     ...warningFields(
       figures.hasOnlySteps
         ? run.warnings.map(resultWarning)

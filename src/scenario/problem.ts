@@ -1,5 +1,6 @@
-import type { Declared, GapKind } from '../measure/uncertainty/gaps.ts';
-import type { OmissionCode, ScenarioWarningCode, Warning } from '../measure/warnings.ts';
+import { type Declared, type GapKind, gapName } from '../measure/uncertainty/gaps.ts';
+import type { OmissionCode, ScenarioWarningCode, Warned, Warning } from '../measure/warnings.ts';
+import { type SqlSubject, subjectName, subjectText } from '../sql/compile/subjects.ts';
 import type { Evidence } from '../unmodelled/effects.ts';
 
 /** An error or warning in a scenario, with its location. */
@@ -17,6 +18,9 @@ export interface Problem {
   /** The closest valid alternative. */
   readonly nearest?: string;
 }
+
+/** The `why` of a required key that is absent. */
+export const IS_MISSING = 'is missing';
 
 /** Loading a scenario reports at most this many problems. */
 export const MOST_PROBLEMS = 50;
@@ -57,6 +61,8 @@ interface Coded {
   readonly objection?: string;
   /** For a gap: what a run must have done for it to matter. */
   readonly evidence?: Evidence;
+  /** The part of the workload's SQL that `what` names, if it names one. */
+  readonly object?: SqlSubject;
 }
 
 /** The codes of the warnings that need not declare a gap. */
@@ -117,11 +123,12 @@ export function locateWarning(
   locate: (finding: Finding) => Problem,
   warning: WarningFinding,
 ): ScenarioWarning {
-  const { code, gap = 'none', evidence, objection, ...rest } = warning;
+  const { code, gap = 'none', evidence, objection, object, ...rest } = warning;
   const { guessedFor, guesses, isUnsimulated, ...finding } = rest;
   return {
-    ...locate(finding),
+    ...locate(object ? { ...finding, what: subjectText(object) } : finding),
     code,
+    ...(object && { object }),
     ...(gap !== 'none' && { gap, ...(evidence && { evidence }) }),
     ...(objection === undefined ? {} : { objection }),
     ...(guessedFor && { isGuess: true }),
@@ -136,6 +143,17 @@ export function resultWarning(warning: ScenarioWarning): Warning {
   const data = { ...(guesses && { count: guesses.length }), ...(gap && { gap }) };
   // Its gap was declared when the scenario was loaded, and `none` is left out of a result.
   return { code, subject, ...data, text: problemText(warning) } as Warning;
+}
+
+/** Returns the name by which `accept_gaps` knows a scenario's warning. */
+export function gapNameOf({ what, object }: ScenarioWarning): string {
+  return gapName(object ? subjectName(object) : what);
+}
+
+/** Returns the field in which a result holds the names of the gaps about objects, if it has any. */
+export function gapNamesField(warnings: readonly ScenarioWarning[]): Pick<Warned, 'gapNames'> {
+  const names = warnings.flatMap((each) => (each.object ? [[each.what, gapNameOf(each)]] : []));
+  return names.length > 0 ? { gapNames: Object.fromEntries(names) } : {};
 }
 
 /** The texts of the scenario's warnings that a search leaves out of its answer. */

@@ -9,7 +9,13 @@ import { type Loaded, type LoadOptions, loadScenario } from '../run/load.ts';
 import { storedAssumptions, valueOfKey } from '../scenario/assumptions/stored.ts';
 import type { Fault } from '../scenario/catalog-types.ts';
 import type { ScenarioObject } from '../scenario/document/object.ts';
-import { formatProblem, listed, problemText, type ScenarioWarning } from '../scenario/problem.ts';
+import {
+  formatProblem,
+  IS_MISSING,
+  listed,
+  problemText,
+  type ScenarioWarning,
+} from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import { type ClientGroup, clientsInFileOrder } from '../scenario/workload-model.ts';
 import { Plans, usualSources } from '../sql/planner/plans.ts';
@@ -69,7 +75,8 @@ export async function loadSubject(
   let set = changes;
   let loaded = loadScenario(scenario, { ...options, set });
   // The application is the workload, so a scenario need not describe one.
-  if (!loaded.ok && loaded.problems.some((each) => problemText(each) === 'workload: is missing')) {
+  const problems = loaded.ok ? [] : loaded.problems;
+  if (problems.some(({ what, why }) => what === 'workload' && why === IS_MISSING)) {
     set = ['workload={clients: {app: {}}}', ...changes];
     loaded = loadScenario(scenario, { ...options, set });
   }

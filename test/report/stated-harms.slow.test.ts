@@ -141,7 +141,7 @@ test.each([
   ['mean', true],
 ])('beside a row for their %s, dead rows are stated in words: %s', (statistic, isStated) => {
   const metric = `servers.pg1.tables.jobs.dead_tuples.${statistic}`;
-  const symptom = { kind: 'growth', text: 'up to 5,000 dead rows pile up in jobs on pg1' };
+  const symptom = { kind: 'growth', text: 'rows pile up', pile: { server: 'pg1', table: 'jobs' } };
   const diagnoses = [{ clients: [], symptom, cause: null, chain: [] }];
   const bloated = run({ metrics: { [metric]: 5000 }, diagnoses });
   const figures = [{ label: 'dead rows', metric }];

@@ -8,8 +8,6 @@ import type { FailureMode } from './failure.ts';
 import type { FailureKind } from './kinds.ts';
 import { zoneOf } from './symmetry.ts';
 
-export { pinnedEndpoints } from '../pinned-endpoints.ts';
-
 export interface Reach {
   /** The servers that fail, or are on the far side of a partition. */
   readonly servers: readonly Server[];

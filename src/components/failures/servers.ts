@@ -6,7 +6,7 @@ import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import { writeSize } from '../../scenario/units.ts';
-import { agentTarget, managerOf } from '../managers/catalog.ts';
+import { managerOf } from '../managers/catalog.ts';
 import { serviceOf } from '../services/lookup.ts';
 import type { Service } from '../services/service.ts';
 import { supervisedProcesses } from '../supervisor/processes.ts';
@@ -176,9 +176,7 @@ class ServerSite {
     const { label, weakens, manager } = this;
     if (manager?.agent === undefined) return [];
     const agent = `${this.name}.${manager.agent}`;
-    const known = manager.daemonTitle?.(agentTarget(manager, this.name));
-    const program = known?.replace(` on ${this.name}`, '') ?? manager.agent;
-    const title = (verb: string) => `${program} ${verb} on ${label}`;
+    const title = (verb: string) => `${manager.agentTitle ?? manager.agent} ${verb} on ${label}`;
     const dies = {
       id: `crash:${agent}`,
       title: title('crashes'),

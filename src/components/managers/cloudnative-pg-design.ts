@@ -29,13 +29,16 @@ function synchronousFor(standbys: number): Values {
 function clusterOf(variations: readonly Variation[]): Design {
   const [isPair, isSynchronous] = [variations.includes('pair'), variations.includes('sync')];
   const standbys = isPair ? 1 : 2;
-  const instances = isPair ? 'two instances' : 'three instances in three zones';
   const synchronous = isPair ? 'a standby that is synchronous while up' : 'one synchronous standby';
   const replication = isSynchronous ? synchronous : 'asynchronous replication';
+  const summaryIn = (zones: string) =>
+    `${isPair ? 'two instances' : `three instances in ${zones}`} under CloudNativePG, ` +
+    `with ${replication}`;
   return {
     name: NAME,
     ...(variations.length > 0 && nameVaried(NAME, variations)),
-    summary: `${instances} under CloudNativePG, with ${replication}`,
+    summary: summaryIn('three zones'),
+    summaryIn,
     hosting: SELF_MANAGED,
     needsKubernetes: true,
     comments: {

@@ -46,6 +46,8 @@ export interface Manager<
     > {
   /** The name of its per-server daemon, as used in fault targets such as `pg1.repmgrd`. */
   readonly agent?: string;
+  /** The daemon's name in reports, if that is not `agent`. */
+  readonly agentTitle?: string;
   /** Returns the fault target for a server's daemon, if it is not of the kind `agent`. */
   agentTarget?(server: string): FaultTarget;
   /** Set if it supports the `switchover` fault. */
@@ -172,6 +174,8 @@ export interface HaManagerNeeds {
   readonly failoverTime?: Nanoseconds;
   /** Copied from the definition. */
   readonly agent?: string;
+  /** The daemon's name in reports, if that is not `agent`. */
+  readonly agentTitle?: string;
   /** Copied from the definition. */
   readonly switchesOver?: boolean;
 }

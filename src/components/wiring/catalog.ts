@@ -131,10 +131,12 @@ function unknown(
 }
 
 /** Describes a design with its additions in one sentence fragment. */
-export function summaryOf({ design, additions }: DesignName): string {
+export function summaryOf({ design, additions }: DesignName, zones = 'three zones'): string {
   const added = [...new Set(additions)].map((each) => {
     const count = additions.filter((other) => other === each).length;
     return count > 1 ? `${each.summary} (${count} times)` : each.summary;
   });
-  return [...(design ? [design.summary] : []), ...added].join(', plus ');
+  return [...(design ? [design.summaryIn?.(zones) ?? design.summary] : []), ...added].join(
+    ', plus ',
+  );
 }

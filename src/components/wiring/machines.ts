@@ -30,12 +30,13 @@ export const MACHINES: readonly Machines[] = [
 /** Returns a self-managed design on other machines. */
 export function onMachines(design: Design, machines: Machines, machine?: Values): Design {
   const summary = `${design.summary}, ${machines.summary}`;
-  const { withShards, vary } = design;
+  const { summaryIn, withShards, vary } = design;
   const moved = (varied: Design | string | undefined): typeof varied =>
     typeof varied === 'object' ? onMachines(varied, machines, machine) : varied;
   return {
     ...design,
     summary,
+    ...(summaryIn && { summaryIn: (zones) => `${summaryIn(zones)}, ${machines.summary}` }),
     hosting: machines.hosting(machine),
     ...(withShards && { withShards: (count) => onMachines(withShards(count), machines, machine) }),
     ...(vary && { vary: (variations) => moved(vary(variations)) }),

@@ -143,6 +143,8 @@ export interface Design {
   readonly sites?: number;
   /** A sentence fragment, such as `three servers under Patroni`. */
   readonly summary: string;
+  /** Returns the summary with `zones`, such as `two sites`, if it takes as many as there are. */
+  summaryIn?(zones: string): string;
   readonly hosting: Hosting;
   /** Set on the one that a drill proposes to a server of this hosting that nothing replaces. */
   readonly failsOver?: true;

@@ -16,12 +16,13 @@ export const ONE_SITE = {
 
 /** Returns a design that is confined to the first site. It keeps its name and its failovers. */
 export function inOneSite(design: Design): Design {
+  const { summaryIn, ...rest } = design;
   const { summary, withShards, vary } = design;
   const confined = (varied: Design | string | undefined): typeof varied =>
     typeof varied === 'object' && !varied.sites ? inOneSite(varied) : varied;
   return {
-    ...design,
-    summary: summary.replace('three zones', 'one zone'),
+    ...rest,
+    summary: summaryIn?.('one zone') ?? summary,
     sites: 1,
     ...(withShards && { withShards: (count) => inOneSite(withShards(count)) }),
     ...(vary && { vary: (variations) => confined(vary(variations)) }),

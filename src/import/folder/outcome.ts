@@ -35,14 +35,7 @@ export async function importWithAccounts(
   const imported = await importScenario(request);
   const warningsWith = (shown: (each: FileAccount) => FileAccount) =>
     folders.flatMap((each) => [...each.warnings, ...skipWarnings(each.files.map(shown))]);
-  // The folder's own `include` entries have been followed.
-  const notes = withoutNegligibleGaps(imported.notes).filter(
-    ({ source, text }) =>
-      !(
-        text.startsWith('include is not followed; import') &&
-        folders.some((each) => holds(each, source))
-      ),
-  );
+  const notes = withoutNegligibleGaps(imported.notes);
   const doubts = unreadNotes(request, notes);
   const unread = doubts.flatMap((each) => each.unread ?? []);
   const leftOut = [
@@ -64,10 +57,6 @@ export async function importWithAccounts(
       ...new Set(leftOut),
     ]),
   };
-}
-
-function holds({ path, files }: FolderAccount, name: string): boolean {
-  return files.some((each) => join(path, each.path) === name);
 }
 
 /** Returns the notes on all that was not read, but for what the running cluster has shown. */
@@ -105,14 +94,12 @@ function configurationWarnings(notes: readonly Note[], files: readonly SourceFil
   const own = files
     .filter((file) => !describesLoad(file))
     .sort((a, b) => b.name.length - a.name.length);
-  const isOfCluster = ({ source, text, skips }: Note) => {
+  const isOfCluster = ({ source, dropsPart, skips }: Note) => {
     if (skips)
       return own.some(
         (file) => skips.names.includes(file.name) && (skips.isKnown || mayConfigure(file)),
       );
-    return source === ''
-      ? /\bleft out(?::| of the scenario)/.test(text)
-      : own.some(({ name }) => source.includes(name));
+    return source === '' ? dropsPart : own.some(({ name }) => source.includes(name));
   };
   const warnings = notes.filter(
     (note) => note.kind === 'warning' && !note.unread && isOfCluster(note),

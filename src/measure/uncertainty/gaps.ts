@@ -5,7 +5,7 @@
 
 import type { Evidence, GapKind } from '../../unmodelled/effects.ts';
 import type { Concern } from '../meaning.ts';
-import type { Warning } from '../warnings.ts';
+import type { Warned, Warning } from '../warnings.ts';
 
 /** Whether the simulated figures are too good, too bad, or wrong in an unknown direction. */
 export type Direction = 'optimistic' | 'pessimistic' | 'unknown';
@@ -105,15 +105,15 @@ export interface Gap extends Effect, Evidence {
   readonly isOfWorkload?: true;
 }
 
-/** Returns the name by which `accept_gaps` knows a key, or a phrase like `the function audit`. */
+/** Returns the name by which `accept_gaps` knows a key, a `key: token` or an object. */
 export function gapName(what: string): string {
   return what
-    .replace(/^the |: .*/gs, '')
+    .replace(/: .*/s, '')
     .replace(/[^\p{L}\p{N}_.]+/gu, '-')
     .replace(/^-|-$/g, '');
 }
 
-/** `what` is a key, or a phrase such as `the function audit`, which becomes `function-audit`. */
+/** `what` is a key, or an object such as `function audit`, which becomes `function-audit`. */
 export function gapOf(kind: GapKind, what: string, text: string): Gap {
   return { subject: gapName(what), kind, ...EFFECTS[kind], text };
 }
@@ -126,8 +126,9 @@ export function gapsWithoutFault(gaps: readonly Gap[]): Gap[] {
 }
 
 /** Returns the name of the gap that a warning declares: its subject, or else its code. */
-export function gapSubjectOf(warning: Warning): string {
-  return gapName(('subject' in warning && warning.subject) || warning.code);
+export function gapSubjectOf(warning: Warning, names: Warned['gapNames'] = {}): string {
+  const subject = ('subject' in warning && warning.subject) || warning.code;
+  return Object.hasOwn(names, subject) ? names[subject]! : gapName(subject);
 }
 
 /** Whether the figures of a run can close a gap or bound it, even in a run with faults. */

@@ -1,5 +1,6 @@
 /** Follows the wait of a server's process to a device, a lock's holder or a standby. */
 import type { Host } from '../../hardware/host.ts';
+import { JOBS } from '../../hardware/observation.ts';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { formatBytes } from '../../kernel/format.ts';
 import type { Random } from '../../kernel/index.ts';
@@ -139,8 +140,8 @@ function followHolder(around: Surroundings, server: Server, holder: LockOwner): 
   if (around.hasPassed(client) && holder.waitLock !== null) return [step('deadlock')];
   if (client instanceof Backend) return followUser(around, client);
   const known = around.users.of(client);
-  const user = known.length === 0 && server.inRecovery ? around.users.of('WAL replay') : known;
-  if (user[0]?.what === 'WAL replay' && around.visit(client)) {
+  const user = known.length === 0 && server.inRecovery ? around.users.of(JOBS.replay) : known;
+  if (user[0]?.what === JOBS.replay && around.visit(client)) {
     const replay = followReplay(around, around.instances[server.index]!);
     return replay[0]?.kind === 'recovery-conflict' ? [...user, ...replay] : user;
   }

@@ -1,4 +1,6 @@
 /** Follows WAL that a standby has not confirmed or replayed to the stage that holds it up. */
+
+import { JOBS } from '../../hardware/observation.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
 import type { Backend } from '../../postgres/protocol/backend.ts';
 import type { Instance } from '../../replication/instance.ts';
@@ -99,7 +101,7 @@ function followStream(around: Surroundings, from: Instance, to: Instance, lsn: L
     return cpu.length > 0 ? cpu : link;
   }
   const disk = devices.disk(host, 'fsync');
-  const isReceiver = disk[1]?.what === 'the walreceiver';
+  const isReceiver = disk[1]?.what === JOBS.walReceiver;
   const flush = step('flush', name, 'standby');
   if (!isReceiver) return [flush, ...disk];
   const author = around.users.ofWal(from.server.wal, wal.flushed.value, wal.written);
@@ -131,7 +133,7 @@ export function followReplay(around: Surroundings, standby: Instance): WaitChain
   if (time.wait.index >= startup.RECOVERY_WAL_STREAM) return [step('unknown')];
   const behind = followProcess(around, server, time.wait);
   const replayed = replay.position.value;
-  if (behind.length > 0 && behind[1]?.what !== 'WAL replay') return behind;
+  if (behind.length > 0 && behind[1]?.what !== JOBS.replay) return behind;
   if (wal.flushed.value - replayed < REPLAY_BACKLOG_BYTES) return [step('computing', name)];
   const author = upstream && around.users.ofWal(upstream.server.wal, replayed, wal.flushed.value);
   return [step('replay', name), ...(author ?? [])];

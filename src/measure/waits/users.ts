@@ -1,6 +1,6 @@
 /** Names the client group or the background process on whose behalf a process works. */
 
-import type { ProcessOwner } from '../../hardware/observation.ts';
+import { JOBS, type ProcessOwner } from '../../hardware/observation.ts';
 import { MILLISECOND, type Nanoseconds, type Random, SECOND } from '../../kernel/index.ts';
 import { MaintenanceProcess } from '../../postgres/autovacuum/process.ts';
 import { AutovacuumWorker } from '../../postgres/autovacuum/worker.ts';
@@ -71,14 +71,14 @@ export class Users {
     if (owner instanceof AutovacuumWorker) return ofVacuum(owner.process);
     if (owner instanceof MaintenanceProcess) return ofVacuum(owner);
     if (owner instanceof BackgroundSession) return this.of('logical replication');
-    if (owner instanceof Replay) return this.of('WAL replay');
+    if (owner instanceof Replay) return this.of(JOBS.replay);
     if (owner instanceof WalSender) return this.of('streaming replication');
     if (owner instanceof Wal) {
       const author = this.ofWal(owner, owner.flushed.value, owner.insertLsn);
-      return author.length > 0 ? author : this.of('the writing of WAL');
+      return author.length > 0 ? author : this.of(JOBS.walWriting);
     }
     if (owner instanceof PageCache) return this.ofWriteBack(owner);
-    return owner === NO_CLIENT ? this.of('a prepared transaction') : [];
+    return owner === NO_CLIENT ? this.of(JOBS.preparedTransaction) : [];
   }
 
   /** Like `ofReading`, for a user of CPU time, which may also be starting or ending a backend. */

@@ -14,6 +14,7 @@
  * triggered by max_wal_size.
  */
 
+import { JOBS } from '../../hardware/observation.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import { type Nanoseconds, type Process, SECOND, Signal } from '../../kernel/index.ts';
 import { isSince } from '../guc/settings.ts';
@@ -98,7 +99,7 @@ export class Checkpointer {
   start(): void {
     if (this.runs) return;
     this.runs = true;
-    this.server.host.spawn(this.run(), this.server.group, 'a checkpoint');
+    this.server.host.spawn(this.run(), this.server.group, JOBS.checkpoint);
   }
 
   /** Continues a checkpoint that began before the run, or none. Call before the first event. */

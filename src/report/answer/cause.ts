@@ -55,7 +55,7 @@ export function explanation(run: RunResult, isMetastable: boolean, comparison?: 
   return [
     ...lines,
     ...(isDown ? longestPhase(run) : []),
-    ...ending(run, isHealthy, lines.join(' ')),
+    ...ending(run, isHealthy, isMetastable, lines.join(' ')),
   ].join('\n');
 }
 
@@ -146,19 +146,22 @@ function withOverload<Each extends Found>(
 }
 
 /** States what the run leaves unfinished or undecided, and that no client suffers if that is so. */
-function ending(run: RunResult, isHealthy: boolean, said: string): string[] {
+function ending(run: RunResult, isHealthy: boolean, isMetastable: boolean, said: string): string[] {
   const { unfinished = [], verdict } = run;
-  const [overload] = said.includes('overload') ? [] : overloadsOf(run);
+  const isSaid = overloadsOf(run).some((each) => said.includes(overloadFigures(run, each)));
+  const [overload] = isMetastable || isSaid ? [] : overloadsOf(run);
   const undecided =
     verdict === 'inconclusive' &&
     plainText(html`The run is inconclusive${whyInconclusive([run])}.`);
   const isDown = (group: string) =>
     unfinished.some(({ kind, subject }) => kind === 'outage' && subject === group) &&
     run.diagnoses?.some(({ clients }) => clients.includes(group));
+  const hung = run.diagnoses?.filter(({ symptom }) => symptom.kind === 'hang') ?? [];
   const hangs = (group: string) =>
-    run.diagnoses?.some(({ symptom, clients }) => symptom.kind === 'hang' && clients[0] === group);
+    hung.some(({ clients }) => clients[0] === group) &&
+    hung.some(({ symptom }) => said.toLowerCase().includes(symptom.text.toLowerCase()));
   const isStated = (entry: Unfinished) =>
-    (entry.kind === 'requests' && hangs(entry.subject) && said.includes(' hang from ')) ||
+    (entry.kind === 'requests' && hangs(entry.subject)) ||
     isOfOverload(run, entry) ||
     (SUFFERED.includes(entry.kind) && isDown(entry.subject)) ||
     `${said} ${undecided}`.includes(entry.text);

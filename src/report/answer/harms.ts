@@ -25,7 +25,7 @@ import {
   errorNames,
   failsCheckOnErrors,
   findDeadRowsFigure,
-  growthText,
+  findGrowth,
   hasOnlyOutageErrors,
   mixUpText,
   slowdownText,
@@ -113,7 +113,7 @@ export function listHarms({ columns }: ResultTable, said = ''): Harm[] {
     ]),
     ...inWords((run, column) => (hasOwnErrors(column) ? errorNames(run) : null)),
     ...inWords(describeDeadlocks),
-    ...inWords(growthText, 'growth').map(withDeadRowsFigure),
+    ...inWords((run) => findGrowth(run)?.text ?? null, 'growth').map(withDeadRowsFigure),
     ...inWords(describeLostSlots),
     ...entries([...LEFT_OVER, ...OF_DOWNTIME]),
     ...inWords(slowdownText, 'slowness'),
@@ -228,7 +228,8 @@ function describeOverload(run: RunResult): string | null {
 }
 
 function withDeadRowsFigure(harm: Harm): Harm {
-  const row = findDeadRowsFigure(harm.text, harm.columns[0]!.runs[0]!);
+  const { runs } = harm.columns[0]!;
+  const row = runs.every(findGrowth) ? findDeadRowsFigure(runs[0]!) : undefined;
   return row === undefined ? harm : { ...harm, row };
 }
 

@@ -2,7 +2,7 @@
 
 import { counted } from '../../kernel/format.ts';
 import { failedChecksOf } from '../../measure/checks.ts';
-import { roughMomentText } from '../../measure/diagnosis.ts';
+import { roughMomentText, type Symptom } from '../../measure/diagnosis.ts';
 import { theClients } from '../../measure/names.ts';
 import {
   downtimeOf,
@@ -249,23 +249,22 @@ function describeSlowGroup({ metrics }: RunResult, peak: number): string | null 
   );
 }
 
-/** States the dead rows or the WAL that pile up. */
-export function growthText({ diagnoses = [], unfinished = [] }: RunResult): string | null {
+/** Returns the symptom of the dead rows or the WAL that pile up. */
+export function findGrowth({ diagnoses = [], unfinished = [] }: RunResult): Symptom | undefined {
   const isListed = unfinished.some(({ kind }) => kind === 'wal');
-  const found = diagnoses.find(
-    ({ symptom: { kind, text } }) => kind === 'growth' && !(isListed && text.startsWith('WAL')),
-  );
-  return found?.symptom.text ?? null;
+  return diagnoses
+    .map(({ symptom }) => symptom)
+    .find(({ kind, pile }) => kind === 'growth' && !(isListed && pile?.table === null));
 }
 
-/** Returns the scenario's own figure of the dead rows that `text` states, if it has one. */
-export function findDeadRowsFigure(text: string, { figures = [] }: RunResult): string | undefined {
-  return figures.find(({ metric }) => {
-    const { subject, placeholders, quantity, statistic } = resolveMetric(metric) ?? {};
-    const table = placeholders?.['table'];
+/** Returns the scenario's own figure of the dead rows that pile up, if it has one. */
+export function findDeadRowsFigure(run: RunResult): string | undefined {
+  const pile = findGrowth(run)?.pile;
+  if (!pile?.table) return undefined;
+  return run.figures?.find(({ metric }) => {
+    const { subject, quantity, statistic } = resolveMetric(metric) ?? {};
     const isPile = statistic === 'max' || statistic === 'end';
-    const isDeadRows = isPile && quantity === `tables.${table}.dead_tuples`;
-    return isDeadRows && text.endsWith(`dead rows pile up in ${table} on ${subject}`);
+    return isPile && quantity === `tables.${pile.table}.dead_tuples` && subject === pile.server;
   })?.metric;
 }
 

@@ -36,7 +36,7 @@ export function aftermathText({ figures }: BuiltDesign, isFull: boolean): string
       if (text) events.set(text, [...(events.get(text) ?? []), EVENTS[row.loss]]);
     }
     const all = [...events].map(([text, names]) => {
-      const named = isFull ? listed(names).replace(' and ', ' or ') : (names[0] ?? '');
+      const named = isFull ? listed(names, 'or') : (names[0] ?? '');
       return { event: inTermsOf(figures, named), text };
     });
     return isFull ? all : all.slice(0, 1);

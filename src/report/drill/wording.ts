@@ -15,8 +15,8 @@ import { failureName } from './failure-name.ts';
 
 const MOST_NAMED = 3;
 
-export function listed(items: readonly string[]): string {
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+export function listed(items: readonly string[], link: 'and' | 'or' = 'and'): string {
+  return [items.slice(0, -1).join(', '), ...items.slice(-1)].filter(Boolean).join(` ${link} `);
 }
 
 export function capitalized(text: string): string {

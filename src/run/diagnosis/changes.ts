@@ -24,7 +24,7 @@ export function whatChanged(
   const isTimely = (at: number) =>
     at > 0 && at >= during.from - BEFORE && at <= during.from + AFTER;
   const changes = [
-    ...ofClients(evidence, during, isTimely, cause?.text.includes('has risen') ?? false),
+    ...ofClients(evidence, during, isTimely, cause?.hasLoadRisen ?? false),
     ...(cause === null ? ofServers(evidence, isTimely) : []),
   ];
   if (changes.length === 0) return null;

@@ -37,7 +37,8 @@ function ofWal(evidence: Evidence, server: ServerLog): Diagnosis[] {
   const least = MANY_SEGMENTS * server.instance.server.wal.segmentBytes;
   if (!own.exceeds(`${kept.gauge}.end`, Math.max(least, NEAR_PEAK * kept.bytes))) return [];
   const text = `WAL piles up on ${server.name}`;
-  return [{ clients: [], symptom: { kind: 'growth', text }, cause: kept.cause, chain: [] }];
+  const symptom = { kind: 'growth', text, pile: { server: server.name, table: null } } as const;
+  return [{ clients: [], symptom, cause: kept.cause, chain: [] }];
 }
 
 function ofDeadRows(evidence: Evidence, server: ServerLog): Diagnosis[] {
@@ -52,7 +53,8 @@ function ofDeadRows(evidence: Evidence, server: ServerLog): Diagnosis[] {
           ? own.exceeds('xmin_horizon.age.max', OLD_HORIZON)
           : cause?.kind !== 'naptime' && value > OVERDUE * vacuumThreshold(server, table);
       const text = `up to ${formatWhole(value)} dead rows pile up in ${table} on ${server.name}`;
-      return pilesUp ? { clients: [], symptom: { kind: 'growth', text }, cause, chain } : [];
+      const symptom = { kind: 'growth', text, pile: { server: server.name, table } } as const;
+      return pilesUp ? { clients: [], symptom, cause, chain } : [];
     });
   return found.slice(0, 1);
 }

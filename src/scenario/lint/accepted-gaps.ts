@@ -1,8 +1,8 @@
 /** Finds the entries of `accept_gaps` that name nothing, and so accept no gap. */
-import { gapName, isAccepted } from '../../measure/uncertainty/gaps.ts';
+import { isAccepted } from '../../measure/uncertainty/gaps.ts';
 import type { Warning } from '../../measure/warnings.ts';
 import { isMap } from '../expand/expansion.ts';
-import type { ScenarioWarning, WarningFinding } from '../problem.ts';
+import { gapNameOf, type ScenarioWarning, type WarningFinding } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { Run } from '../variants.ts';
 import { gapsOf } from './gaps.ts';
@@ -31,7 +31,7 @@ export function unknownAcceptedGaps(
   if (acceptedGaps.length === 0) return [];
   const ofRuns = runs.flatMap(({ scenario, warnings, values }) => [
     ...gapsOf({ ...scenario, acceptedGaps: [] }, [], values).map(({ subject }) => subject),
-    ...[...ofBase, ...warnings].map(({ what }) => gapName(what)),
+    ...[...ofBase, ...warnings].map(gapNameOf),
     ...scenario.servers.keys().map((name) => `servers.${name}`),
   ]);
   const known = [...new Set([...ofRuns, ...CODES, ...SUBJECTS])];

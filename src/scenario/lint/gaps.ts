@@ -3,7 +3,7 @@
 import { type Gap, type GapKind, gapOf, unaccepted } from '../../measure/uncertainty/gaps.ts';
 import { followsFault } from '../../unmodelled/effects.ts';
 import type { Scenario } from '../model.ts';
-import { problemText, type ScenarioWarning, type WarningFinding } from '../problem.ts';
+import { gapNameOf, problemText, type ScenarioWarning, type WarningFinding } from '../problem.ts';
 import { plannedNames } from '../resolve/workload/plans.ts';
 import { type Outcome, type Unread, unreadOf } from '../unread.ts';
 import { measuredGaps } from './measured-gaps.ts';
@@ -64,13 +64,14 @@ export function gapsOf(
     ...unreadGaps(unreadOf(values), scenario),
     ...warnings.flatMap((warning): Gap | [] => {
       if (warning.gap === undefined) return [];
-      const { code, gap, what } = warning;
-      const isOfWorkload = code === 'approximated-sql' || /^(?:workload\.|the )/.test(what);
+      const { code, gap, what, why, object } = warning;
+      const isOfWorkload = code === 'approximated-sql' || object || what.startsWith('workload.');
+      const text = object ? `${what} ${why}` : problemText(warning);
       return {
-        ...gapOf(gap, what, gapText(warning)),
+        ...gapOf(gap, gapNameOf(warning), text),
         ...warning.evidence,
         ...(code === 'outside-run' && { isOfTimeline: true }),
-        ...(isOfWorkload && { isOfWorkload }),
+        ...(isOfWorkload && { isOfWorkload: true }),
       };
     }),
   ];
@@ -94,11 +95,6 @@ function unreadGaps(entries: readonly Unread[], scenario: Scenario): Gap[] {
       };
     }),
   );
-}
-
-/** Returns a warning as a clause. One about an object of the schema continues its subject. */
-function gapText(warning: ScenarioWarning): string {
-  return warning.what.startsWith('the ') ? `${warning.what} ${warning.why}` : problemText(warning);
 }
 
 /** Whether a gap is an import's doubt about lost commits or downtime, which a drill applies. */

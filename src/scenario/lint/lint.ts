@@ -105,13 +105,15 @@ function crowdedServers(scenario: Scenario): Finding[] {
 }
 
 /** Queries use these indexes, but their pages and maintenance writes are not modelled. */
-function otherIndexes({ workload: { plans } }: Scenario): Finding[] {
+function otherIndexes({
+  workload: { plans },
+}: Scenario): (Finding & Pick<WarningFinding, 'object'>)[] {
   const all = plans === null ? [] : [...usedTables(plans)];
   const isModelled = (method: string) => ['btree', 'hash', 'gin'].includes(method);
   const others = all.flatMap(({ indexes }) => indexes.filter(({ method }) => !isModelled(method)));
   return others.map(({ name, method }) => ({
     path: ['workload', 'schema'],
-    what: `the index ${name}`,
+    object: { kind: 'index', name },
     why: `uses the ${method} access method, whose pages and WAL are not simulated`,
     atKey: true,
   }));
@@ -155,7 +157,7 @@ function unusedOptions({ workload: { plans } }: Scenario): WarningFinding[] {
       code: 'ignored-key',
       ...declaring(effect),
       path: ['workload', 'schema'],
-      what: `the storage parameter ${name}`,
+      object: { kind: 'storage parameter', name },
       why: whyIgnored(effect),
       atKey: true,
     };

@@ -39,7 +39,10 @@ export function statisticsWarnings(scenario: Scenario, components: Catalog): War
     const hasNoRows = key !== undefined && statistics.get(key)!.rows === null;
     const place =
       key === undefined
-        ? { path: ['workload', 'schema'], what: `the table ${tableName(table)}` }
+        ? {
+            path: ['workload', 'schema'],
+            object: { kind: 'table', name: tableName(table) } as const,
+          }
         : { path: ['workload', 'statistics', key] };
     const at = (why: string) => ({ ...place, why, atKey: true });
     const unsent = unsentValues(scenario, plans, table, components).map(at);

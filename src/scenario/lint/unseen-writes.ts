@@ -15,7 +15,7 @@ export function unseenWrites(
   warnings: readonly WarningFinding[],
 ): WarningFinding[] {
   const skipsStatements = warnings.some(
-    ({ gap, what = '' }) => gap === 'work' && /^the (?:function|procedure) /.test(what),
+    ({ gap, object }) => gap === 'work' && ['function', 'procedure'].includes(object?.kind ?? ''),
   );
   if (!skipsStatements || [...readScripts(scenario).values()].some(({ ok }) => !ok)) return [];
   const callers = [...buildScripts(scenario).values()].filter(

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { Finding, Path } from '../problem.ts';
+import { type Finding, IS_MISSING, type Path } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import { unknownKey, type Written } from './unknown-keys.ts';
 import { type IssueHints, splitCandidates } from './values.ts';
@@ -130,7 +130,7 @@ function isWrongKind(issue: z.core.$ZodIssue): boolean {
 }
 
 function wrongKind(issue: z.core.$ZodIssueInvalidUnion): string {
-  if (issue.input === undefined) return 'is missing';
+  if (issue.input === undefined) return IS_MISSING;
   if (issue.message !== 'Invalid input') return splitCandidates(issue.message).why;
   const messages = issue.errors.flat().map((each) => splitCandidates(each.message).why);
   const shown = messages.find((message) => !message.startsWith('Invalid input'));
@@ -176,6 +176,6 @@ const KINDS: Readonly<Record<string, string>> = {
 
 function typeMessage(issue: z.core.$ZodIssueInvalidType, why: string): string {
   if (!why.startsWith('Invalid input')) return why;
-  if (issue.input === undefined) return 'is missing';
+  if (issue.input === undefined) return IS_MISSING;
   return `must be ${KINDS[issue.expected] ?? `of type ${issue.expected}`}`;
 }

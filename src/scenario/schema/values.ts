@@ -6,6 +6,7 @@ import {
   type SettingValue,
 } from '../../postgres/guc/settings.ts';
 import type { DurationSpec } from '../duration-spec.ts';
+import { IS_MISSING } from '../problem.ts';
 import {
   type Parsed,
   parseBandwidth,
@@ -116,7 +117,7 @@ export function section<Shape extends z.ZodRawShape>(what: string, shape: Shape)
       issue.code === 'unrecognized_keys'
         ? withCandidates(`is not a setting of ${what}`, names, all)
         : issue.input === undefined
-          ? 'is missing'
+          ? IS_MISSING
           : issue.input === null
             ? 'is empty; write {} for the defaults'
             : `${what} must be a map with keys such as ${someOf(names)}`,
@@ -144,7 +145,7 @@ export function named<T extends z.ZodType>(
   form: (written: unknown) => string = () => 'a map from names to values, as in `{NAME: ...}`',
 ) {
   return z.record(name, value, {
-    error: ({ input }) => (input === undefined ? 'is missing' : `must be ${form(input)}`),
+    error: ({ input }) => (input === undefined ? IS_MISSING : `must be ${form(input)}`),
   });
 }
 
@@ -259,7 +260,7 @@ export function word<const Words extends readonly [string, ...string[]]>(...word
   return z.enum(words, {
     error: (issue) =>
       issue.input === undefined
-        ? 'is missing'
+        ? IS_MISSING
         : withCandidates(`is not one of ${words.join(', ')}`, words),
   });
 }

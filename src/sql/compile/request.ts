@@ -10,6 +10,7 @@ import { type ParameterDraw, parameterSchema } from './parameters.ts';
 import { type PlanNode, planSchema } from './plan.ts';
 import { type ChangesRequest, replansSchema } from './replans/model.ts';
 import { type Effects, effectsSchema, routinesSchema } from './routines/model.ts';
+import { subjectSchema } from './subjects.ts';
 import { catalogSchema } from './tables/catalog.ts';
 import { type Facts, factsSchema } from './tables/facts.ts';
 
@@ -112,9 +113,8 @@ const warning = z.object({
   ]),
   /** The offset in the schema or statement, in UTF-16 units; -1 if there is none. */
   offset: z.number(),
-  /** The start of the sentence, such as `the trigger audit`. */
-  subject: z.string(),
-  /** The rest of the sentence, such as `never fires`. */
+  subject: subjectSchema,
+  /** The sentence after its subject, such as `never fires`. */
   message: z.string(),
   gap: z.enum(SQL_GAPS),
   /** Present if it is about guessed values, rather than about something that is left out. */

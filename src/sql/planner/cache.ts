@@ -64,9 +64,12 @@ function answerIn(file: Buffer): PlanAnswer | undefined {
   const body = file.subarray(BODY, file.lastIndexOf('}'));
   if (hashOf(body) !== head.slice(HEAD.length, HEAD.length + HASH_LENGTH)) return undefined;
   const answer = JSON.parse(body.toString('utf8')) as PlanAnswer;
-  // An answer whose warnings declare no gaps would pass checks that a fresh one leaves undecided.
-  const hasGaps = (answer.warnings ?? []).every(({ gap }) => gap !== undefined);
-  return answer.format === PLAN_FORMAT && hasGaps ? answer : undefined;
+  // An answer whose subjects have no kinds would leave other gaps than a fresh one.
+  const origins = answer.routines?.statements.map(({ origin }) => origin) ?? [];
+  const hasKinds = [...(answer.warnings ?? []), ...origins].every(
+    (each) => each.subject.kind !== undefined,
+  );
+  return answer.format === PLAN_FORMAT && hasKinds ? answer : undefined;
 }
 
 /** Returns the answer from the first folder that has it. */

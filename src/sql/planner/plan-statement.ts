@@ -150,7 +150,7 @@ async function planPrepared(
   const generic = ownPlan(node, rewritten);
   addLimits(clauses.limits, [generic, ...custom]);
   if (!(await addIndexRows(session, catalog, [generic, ...custom]))) {
-    session.warn(at, -1, 'the statement', NO_INDEX_ROWS, 'work');
+    session.warn(at, -1, { kind: 'statement', name: '' }, NO_INDEX_ROWS, 'work');
   }
   return { generic, custom, rewritten };
 }

@@ -1,5 +1,6 @@
 /** One request's session on the planning server, and the errors and warnings that it collects. */
 import type { PlanError, PlanWarning } from '../compile/request.ts';
+import type { SqlSubject } from '../compile/subjects.ts';
 import type { SqlGap } from '../script/problem.ts';
 import type { PlanningServer, ServerAnswer, ServerError } from './pglite.ts';
 
@@ -38,24 +39,22 @@ export class PlanningSession {
     if (!known) this.errors.push({ at, offset, message, detail, hint });
   }
 
-  /**
-   * Records a warning once. `subject` and `message` are printed as one sentence, such as
-   * "the trigger audit" and "never fires". `offset` is as for errors.
-   */
-  warn(at: PlanWarning['at'], offset: number, subject: string, message: string, gap: SqlGap): void {
+  /** Records a warning once. `message` continues its subject, and `offset` is as for errors. */
+  warn(
+    at: PlanWarning['at'],
+    offset: number,
+    about: SqlSubject | string,
+    message: string,
+    gap: SqlGap,
+  ): void {
+    const subject = typeof about === 'string' ? { kind: null, name: about } : about;
     this.record({ at, offset, subject, message, gap });
   }
 
   /** Records that values for the parameters of a statement were guessed, and how. */
   warnOfGuess(at: PlanWarning['at'], offset: number, message: string): void {
-    this.record({
-      at,
-      offset,
-      subject: 'guessed parameter values',
-      message,
-      gap: 'none',
-      isGuess: true,
-    });
+    const subject = { kind: null, name: 'guessed parameter values' };
+    this.record({ at, offset, subject, message, gap: 'none', isGuess: true });
   }
 
   private record(warning: PlanWarning): void {

@@ -50,14 +50,18 @@ export function sitesIn({ scenario, values }: Run, given: Sites | undefined): Si
   return { ...given, count: Math.min(MOST_SITES, zones.length) };
 }
 
+/** Names the sites that a design on the user's own machines can use; undefined for another. */
+export function describeSites(name: string, { sites }: DesignOptions): string | undefined {
+  return isOwnDesign(name) ? SITE_COUNTS[(sites?.count ?? MOST_SITES) - 1] : undefined;
+}
+
 /** Returns a design on the user's own machines in the user's terms, and any other as it is. */
 export function inOwnTerms(design: ComparedDesign, options: DesignOptions): ComparedDesign {
   if (!isOwnDesign(design.name)) return design;
   const { summary, reason, checks, cautions, scenario } = design;
-  const sites = SITE_COUNTS[(options.sites?.count ?? MOST_SITES) - 1]!;
   return {
     ...nameAsQuoted(design, options),
-    summary: zonesAsSites(summary.replace('three zones', sites)),
+    summary: zonesAsSites(summary),
     reason: reason && zonesAsSites(reason),
     checks: checks.map((each) => ({ ...each, text: zonesAsSites(each.text) })),
     cautions: cautions.map(zonesAsSites),

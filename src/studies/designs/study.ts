@@ -33,7 +33,7 @@ import type { Examined } from './figures.ts';
 import { expectMisses, verdictOn } from './figures.ts';
 import { measureGap } from './misses.ts';
 import type { DesignOptions } from './options.ts';
-import { inOwnTerms } from './own-designs.ts';
+import { describeSites, inOwnTerms } from './own-designs.ts';
 import { periodOf } from './purchase/period.ts';
 import { confirmPlan, type Plan, planPurchase, withPurchase } from './purchase/plan.ts';
 import type { ComparedDesign } from './result.ts';
@@ -274,7 +274,7 @@ export class Study implements Context {
     const lacksCopy = verdict.figures?.otherRegions.length === 0 && refusedCopy;
     const design = {
       name,
-      summary: summaryOf({ ...built, additions }),
+      summary: summaryOf({ ...built, additions }, describeSites(name, this.wishes)),
       ...verdict,
       ...(lacksCopy && verdict.reason && { reason: `${verdict.reason}; ${lacksCopy}` }),
       options: optionsAround(chosen, confirmed, today),

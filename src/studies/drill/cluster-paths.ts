@@ -9,6 +9,11 @@ import { namesText, type Statement } from './cluster-statements.ts';
 /** Whether each transaction writes, by its name. */
 export type Writers = ReadonlyMap<string, { readonly writes: boolean }>;
 
+interface Path extends Statement {
+  /** The endpoints that it passes; null if no client takes it. */
+  readonly through: readonly string[] | null;
+}
+
 /** The server that libpq chooses from a list, by `target_session_attrs`. */
 const CHOICES: Readonly<Record<string, string>> = {
   'read-write': 'accepts writes',
@@ -19,7 +24,7 @@ const CHOICES: Readonly<Record<string, string>> = {
 };
 
 /** Describes the path of the first client group that writes, or reads, and counts the others. */
-export function pathOf(scenario: Scenario, writers: Writers, isWrite: boolean): Statement {
+export function pathOf(scenario: Scenario, writers: Writers, isWrite: boolean): Path {
   const groups = clientsInFileOrder(scenario.workload).filter(({ run }) =>
     run.some(({ transaction }) => (writers.get(transaction)?.writes ?? false) === isWrite),
   );
@@ -27,11 +32,12 @@ export function pathOf(scenario: Scenario, writers: Writers, isWrite: boolean): 
   const [first] = paths;
   if (first === undefined) {
     const text = isWrite ? 'No client writes' : 'No client runs read-only transactions';
-    return { text, keys: ['workload.clients'] };
+    return { text, keys: ['workload.clients'], through: null };
   }
   const { length } = paths.filter(({ text }) => text !== first.text);
   const others = counted(length, 'other client group goes', 'other client groups go');
   return {
+    ...first,
     text: length > 0 ? `${first.text}; ${others} elsewhere` : first.text,
     keys: [...first.keys, `workload.clients.${groups[0]!.name}.connect`],
   };
@@ -45,34 +51,34 @@ export function readsOf(
   scenario: Scenario,
   writers: Writers,
   isStated: (endpoint: string) => boolean,
-): Statement {
+): Path {
   const path = pathOf(scenario, writers, false);
   const bypassed = [...endpointsOf(scenario).keys()].find(
     (name) =>
       isStated(name) &&
-      !path.text.includes(name) &&
+      !path.through?.includes(name) &&
       destinationOf(scenario, name).kind !== 'primary',
   );
   if (bypassed === undefined) return path;
   const text = `${path.text}; ${bypassed} leads to the standbys, but is not drilled`;
-  return { text, keys: [...path.keys, bypassed], guess: 'route' };
+  return { ...path, text, keys: [...path.keys, bypassed], guess: 'route' };
 }
 
 /** Names the proxy that the import left out, and gives the drilled path as its substitute. */
-export function mentionUnreadProxy(path: Statement, unread: readonly Unread[]): Statement {
+export function mentionUnreadProxy(path: Path, unread: readonly Unread[]): Statement {
   const names = unread.map(({ name }) => name);
   const [, proxy] =
     Object.entries(UNREAD_PROXIES).find(([program]) =>
       names.some((name) => name.toLowerCase().includes(program)),
     ) ?? [];
-  if (proxy === undefined || path.text.startsWith('No client')) return path;
-  const isOnlyRoute = names.includes(proxy) && path.text.startsWith('Directly');
+  if (proxy === undefined || path.through === null) return path;
+  const isOnlyRoute = names.includes(proxy) && path.through.length === 0;
   const real = `${isOnlyRoute ? 'Through' : 'Perhaps through'} ${proxy}, which is not imported`;
   const drilled = path.text[0]!.toLowerCase() + path.text.slice(1);
   return { ...path, text: `${real}; in its place, the drill connects ${drilled}`, guess: 'route' };
 }
 
-function follow(scenario: Scenario, start: ConnectTarget, isWrite: boolean): Statement {
+function follow(scenario: Scenario, start: ConnectTarget, isWrite: boolean): Path {
   const endpoints = endpointsOf(scenario);
   const passed: string[] = [];
   const endOf = (target: ConnectTarget): string => {
@@ -95,6 +101,7 @@ function follow(scenario: Scenario, start: ConnectTarget, isWrite: boolean): Sta
   return {
     text: `${passed.length > 0 ? `Through ${namesText(passed)}` : 'Directly'} to ${end}`,
     keys: passed.map((name) => name.split('.')[0]!),
+    through: passed,
   };
 }
 

@@ -13,6 +13,13 @@ export interface Shortfall {
   readonly factor: number;
   /** As in `its CPU would be 74% busy`. */
   readonly text: string;
+  /** The same about a server that has run, if that differs: `its CPU is 74% busy`. */
+  readonly asFact?: string;
+}
+
+/** Returns the texts of a shortfall in which `part` is in `state`. */
+export function stateTexts(part: string, state: string): Pick<Shortfall, 'text' | 'asFact'> {
+  return { text: `${part} would be ${state}`, asFact: `${part} is ${state}` };
 }
 
 /** Whether the estimate misses a check. Those on figures that it does not have are left out. */

@@ -18,7 +18,7 @@ import { matchField, matchWarnings } from '../../run/match-warnings.ts';
 import { rangesField } from '../../run/ranges.ts';
 import type { SharesByMetric } from '../../run/time-shares.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
-import { resultWarning } from '../../scenario/problem.ts';
+import { gapNamesField, resultWarning } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { mapValues } from '../baseline/scenario-copies.ts';
 import { combinedBill } from './bill.ts';
@@ -105,6 +105,7 @@ export function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[])
     }),
     ...(Object.keys(lastingLatencies).length > 0 && { lastingLatencies }),
     invariants,
+    ...gapNamesField(run.warnings),
     ...warningFields([...matchWarnings(scenario), ...run.warnings.map(resultWarning), ...warnings]),
     ...matchField(scenario),
     ...(confidence && { confidence }),

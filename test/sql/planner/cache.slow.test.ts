@@ -94,12 +94,15 @@ describe('cached plans', () => {
     writeFileSync(join(folder, file!), kept);
   });
 
-  it('are ignored if a warning declares no gap', () => {
+  it('are ignored if a warning has no kind of subject', () => {
     const own = temporaryFolder(onTestFinished);
     const answer = readPlans([SHIPPED], readdirSync(SHIPPED)[0]!.replace('.json', ''))!;
-    const warning = { at: { kind: 'schema' }, offset: -1, subject: 'a trigger', message: 'is off' };
-    const found = [warning, { ...warning, gap: 'work' }].map((each) => {
-      writeFileSync(join(own, 'key.json'), planFile({ ...answer, warnings: [each as never] }));
+    const warning = { at: { kind: 'schema' }, offset: -1, message: 'is off', gap: 'work' };
+    const found = ['the trigger t', { kind: 'trigger', name: 't' }].map((subject) => {
+      writeFileSync(
+        join(own, 'key.json'),
+        planFile({ ...answer, warnings: [{ ...warning, subject } as never] }),
+      );
       return readPlans([own], 'key') !== undefined;
     });
     expect(found).toEqual([false, true]);

@@ -1,6 +1,7 @@
 /** The gaps that warnings declare, which decide whether a check may pass. */
 import { expect, test } from 'vitest';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
+import { gapNameOf } from '../../../src/scenario/problem.ts';
 import { readScripts } from '../../../src/scenario/scripts.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
@@ -88,4 +89,9 @@ test.each([
   const schema = "CREATE FUNCTION f(OUT x int, OUT y int) LANGUAGE sql AS 'SELECT 1, 2'";
   const gaps = await gapsOf(`${query} \\gset\nSELECT body FROM t WHERE id = :x;`, schema);
   expect(gaps.includes('plan')).toBe(isGap);
+});
+
+test("a gap is named for its object, whatever the warning's words", () => {
+  const warning = { what: 'a routine', object: { kind: 'function', name: 'audit' } };
+  expect(gapNameOf(warning as never)).toBe('function-audit');
 });

@@ -7,6 +7,7 @@ import {
   type PlanAnswer,
   type PlanRequest,
 } from '../../../src/sql/compile/request.ts';
+import { subjectText } from '../../../src/sql/compile/subjects.ts';
 import { tableName } from '../../../src/sql/compile/tables/catalog.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import type { PlanningServer } from '../../../src/sql/planner/pglite.ts';
@@ -47,7 +48,7 @@ const tablesOf = ({ catalog }: PlanAnswer) => catalog.tables.map(tableName);
 const rowsOf = ({ facts }: PlanAnswer) =>
   Object.fromEntries(Object.entries(facts).map(([name, { rows }]) => [name, rows]));
 const warningsOf = ({ warnings = [] }: PlanAnswer) =>
-  warnings.map(({ subject, message }) => `${subject}: ${message}`).join('\n');
+  warnings.map(({ subject, message }) => `${subjectText(subject)}: ${message}`).join('\n');
 const scannedBy = ({ statements }: PlanAnswer) =>
   statements.map(({ generic }) =>
     nodesOf(generic).flatMap((node) =>
@@ -224,9 +225,13 @@ describe('an extension that PGlite lacks', () => {
     const [places] = answer.catalog.tables;
     expect(places!.columns.map(({ name }) => name)).toHaveLength(5);
     expect(places!.checks).toContain('CHECK ((id > 0))');
-    const warnings = answer.warnings!.filter(({ subject }) => subject.includes('extension'));
+    const warnings = answer.warnings!.filter(({ subject }) =>
+      subjectText(subject).includes('extension'),
+    );
     expect(warnings).toHaveLength(1);
-    expect(warnings[0]!.subject).toBe('the extensions postgis, vector, postgres_fdw, timescaledb');
+    expect(subjectText(warnings[0]!.subject)).toBe(
+      'the extensions postgis, vector, postgres_fdw, timescaledb',
+    );
   });
 
   test('is an error for the statements that need it', async () => {

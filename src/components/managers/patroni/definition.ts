@@ -34,6 +34,7 @@ export const patroni: Manager<typeof sections, Patroni, Service> = {
     'design=patroni': 'ha self_managed self_hosted',
   },
   agent: 'patroni',
+  agentTitle: 'Patroni',
   agentTarget: (server) => ({ kind: 'patroni', server }),
   daemonTitle: (target) => (target.kind === 'patroni' ? `Patroni on ${target.server}` : undefined),
   switchesOver: true,

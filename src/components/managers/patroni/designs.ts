@@ -66,12 +66,19 @@ const REPLICATION = {
   },
 };
 
-/** Returns a cluster in one region, whose `layout` is a phrase about its servers and zones. */
-function clusterOf(replication: Replication, standbys: number, layout: string): Design {
+/** Returns a cluster in one region, over three zones unless `own` names others. */
+function clusterOf(
+  replication: Replication,
+  standbys: number,
+  hosts: string,
+  own?: string,
+): Design {
   const { base, summary, settings } = REPLICATION[replication];
+  const summaryIn = (zones: string) => `${hosts} in ${own ?? zones} under Patroni, with ${summary}`;
   return {
     name: base,
-    summary: `${layout} under Patroni, with ${summary}`,
+    summary: summaryIn('three zones'),
+    summaryIn,
     hosting: SELF_MANAGED,
     comments: PATRONI_COMMENTS,
     wire(wiring) {
@@ -83,7 +90,7 @@ function clusterOf(replication: Replication, standbys: number, layout: string): 
 
 function threeZones(replication: Replication): Design {
   return {
-    ...clusterOf(replication, 2, 'three servers in three zones'),
+    ...clusterOf(replication, 2, 'three servers'),
     failsOver: true,
     vary: (variations) => varyCluster(replication, variations),
   };
@@ -91,7 +98,7 @@ function threeZones(replication: Replication): Design {
 
 /** The witness keeps its own host, also if a replica is added in its zone. */
 function pairOf(replication: Replication): Design {
-  const cluster = clusterOf(replication, 1, 'two servers and an etcd witness in three zones');
+  const cluster = clusterOf(replication, 1, 'two servers and an etcd witness');
   return {
     ...cluster,
     ...nameVaried(cluster.name, ['pair']),
@@ -110,7 +117,7 @@ function pairOf(replication: Replication): Design {
 }
 
 function twoSitesOf(replication: Replication): Design {
-  const cluster = clusterOf(replication, 2, 'three servers in two zones');
+  const cluster = clusterOf(replication, 2, 'three servers', 'two zones');
   return {
     ...cluster,
     ...nameVaried(cluster.name, ['two-sites']),

@@ -155,7 +155,7 @@ export function addFormation(
   const listed = merged(formation.nodes);
   const all = listed.filter(({ state }) => state !== 'dropped');
   for (const { name } of listed.filter((each) => !all.includes(each)))
-    notes.warning('', `the node ${name} is left out: it was dropped from the formation`, 'none');
+    notes.dropped(`the node ${name} is left out: it was dropped from the formation`, 'none');
   const nodes = all.filter(({ group }) => group === all[0]!.group);
   const others = all.filter((each) => !nodes.includes(each)).map(({ name }) => name);
   if (others.length > 0)

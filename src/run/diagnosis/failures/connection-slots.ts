@@ -14,7 +14,7 @@ import { explainWaits } from '../waits/explanation.ts';
 import { limitedShare, usualSteps } from '../waits/source.ts';
 import { riseOfLoad } from '../waits/triggers.ts';
 import { routeOf } from './route.ts';
-import { causedBy, hitsPostgres } from './suspects.ts';
+import { hitsPostgres } from './suspects.ts';
 
 const POOLERS: readonly string[] = ['pgbouncer', 'odyssey', 'proxysql'];
 
@@ -31,7 +31,9 @@ export function explainFullServer(
     .findLast((each) => hitsPostgres(each, server));
   if (storm) return leadingTo(storm.blamed, `${name} reaches ${limit}`);
   const text = `the clients of ${name} need more connections than ${limit}`;
-  return causedBy('max_connections', name, text + holdersText(evidence, name, during));
+  const [holders, rise = ''] = describeHolders(evidence, name, during);
+  const cause = { kind: 'max_connections', subject: name, text: text + holders + rise };
+  return { cause: rise ? { ...cause, hasLoadRisen: true } : cause, chain: [] };
 }
 
 /** Explains the refusals that a group's pool hides by trying again; null if there were none. */
@@ -83,17 +85,17 @@ function describePools({ scenario, log }: Evidence, server: string): string {
   return sizes.length > 0 ? `, with up to ${sizes.join(' and ')}` : '';
 }
 
-/** Describes the holders of a server's slots, to follow a clause on the limit; '' if not known. */
-function holdersText(evidence: Evidence, server: string, during: Interval): string {
+/** Describes the holders of a server's slots and any rise of their load, to follow the limit. */
+function describeHolders(evidence: Evidence, server: string, during: Interval): string[] {
   const steps = usualSteps(evidence.log.waits.slotHolders.get(server) ?? new ChainTimes());
   const [user, doing] = steps;
   const pools = describePools(evidence, server);
-  if (user?.kind !== 'clients') return pools;
+  if (user?.kind !== 'clients') return [pools];
   const holders = `${pools}, and ${theClients(user.on)} hold most of the slots`;
   const rise = riseOfLoad(evidence, [step('pool'), user], during);
-  if (doing?.kind === 'statement') return `${holders} to run ${quoted(doing.what)}${rise}`;
+  if (doing?.kind === 'statement') return [`${holders} to run ${quoted(doing.what)}`, rise];
   const idle = doing?.kind === 'idle' ? ` while they are idle ${doing.what}`.trimEnd() : '';
-  return `${holders}${idle}${rise}`;
+  return [holders + idle, rise];
 }
 
 /** Explains the limit at which the slots' holders waited, if they connect on demand; else null. */

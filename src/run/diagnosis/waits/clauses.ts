@@ -1,5 +1,6 @@
 /** States the steps of a wait chain as clauses. */
 import { describeHost } from '../../../components/free-hosts.ts';
+import { JOBS } from '../../../hardware/observation.ts';
 import type { Blocker } from '../../../measure/diagnosis.ts';
 import { theClients } from '../../../measure/names.ts';
 import {
@@ -172,7 +173,7 @@ export function clausesOf(chain: WaitChain): string[] {
     if (isQueuedAhead(chain.slice(i)))
       return `${requestOf(users)} waits for that lock and blocks the statements behind it`;
     const [clause, introduction = 'of'] = WORDINGS[kind as WaitKind];
-    const isCircular = kind === 'wal-volume' && users[0]?.what === 'the writing of WAL';
+    const isCircular = kind === 'wal-volume' && users[0]?.what === JOBS.walWriting;
     if (users.length === 0 || isCircular) return clause(on, what);
     // A holder that only computes or reads keeps others waiting for as long as its plan takes.
     const isAtWork = next === rest.length - 1 && AT_WORK.includes(rest[next]?.kind ?? 'unknown');

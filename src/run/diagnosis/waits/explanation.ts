@@ -76,17 +76,19 @@ export function explainWaits(
   // A queued request, such as a migration, is as much the cause as the lock's holder.
   const queued = endsInQueue(path, first) ? steps.splice(0, 1) : [];
   const text = [limit, ...queued, ...reasonsFor(evidence, main, group)].join(', and ');
+  const risen = rise !== '' && ({ hasLoadRisen: true } as const);
   const trigger = triggerOf(evidence, source, during, group);
   // A lasting trait is only half of the cause, and the limit that it reaches is the other.
   if (trigger?.cause && trigger.cause.at === undefined && trigger.chain.length === 0)
     return {
-      cause: { ...trigger.cause, text: `${trigger.cause.text}, and ${text}` },
+      cause: { ...trigger.cause, ...risen, text: `${trigger.cause.text}, and ${text}` },
       chain: steps,
     };
   if (trigger !== undefined) return leadingTo(trigger, text, ...steps);
   const awaited = steps.length > 0 && group !== null && describeAwaited(path);
   const isAfterEffect = AFTER_FAILURE.includes(source.at(-1)!.kind);
   const details = {
+    ...risen,
     ...(blocker && { blocker }),
     ...(awaited && { awaited }),
     ...(isAfterEffect && { isAfterEffect }),

@@ -1,5 +1,6 @@
 /** Goes on from a busy resource, or a long wait, to the trait of the system that makes it so. */
 
+import { JOBS } from '../../../hardware/observation.ts';
 import {
   counted,
   formatBytes,
@@ -229,7 +230,7 @@ function forcedImages({ server, own, source: [, user] }: Inquiry): string | null
   const images = own.amount('wal.fpi_bytes') / own.amount('wal.bytes');
   if (images >= 0.5)
     return `${text}, whose full-page images are ${formatPercent(images)} of the WAL`;
-  return user?.what === 'a checkpoint' ? text : null;
+  return user?.what === JOBS.checkpoint ? text : null;
 }
 
 function cacheMisses({
@@ -257,7 +258,7 @@ function hotRow({ evidence, server, source }: Inquiry): string | null {
 }
 
 function unresolvedTransaction({ source }: Inquiry): string | null {
-  return source[1]?.what === 'a prepared transaction' ? 'nothing commits or rolls it back' : null;
+  return source[1]?.what === JOBS.preparedTransaction ? 'nothing commits or rolls it back' : null;
 }
 
 function leakedLock({ evidence }: Inquiry): string | null {
@@ -270,7 +271,7 @@ function leakedLock({ evidence }: Inquiry): string | null {
 function replayedLock({ evidence, log, own, source }: Inquiry): string | null {
   const isOfLock =
     source[0]!.kind === 'table-lock'
-      ? source[1]?.what === 'WAL replay'
+      ? source[1]?.what === JOBS.replay
       : own.exceeds(
           'startup.waits.Lock.relation',
           own.amount('startup.waits.IPC.RecoveryConflictSnapshot'),

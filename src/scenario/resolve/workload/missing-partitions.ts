@@ -22,7 +22,7 @@ export function warnOfMissingPartitions(
     const why =
       'is partitioned but has no partition, so it holds no rows and statements find none; ' +
       'add partitions to the schema or in workload.partitions';
-    const what = `the table ${tableName(table)}`;
-    context.findings.warning('likely-mistake', path, why, { what, atKey: true });
+    const object = { kind: 'table', name: tableName(table) } as const;
+    context.findings.warning('likely-mistake', path, why, { object, atKey: true });
   }
 }

@@ -374,25 +374,26 @@ function reportError(
 /** Reports a warning of the planner at its position in the scenario. */
 function warn(
   context: Context,
-  { at, offset, subject: what, message, isGuess, gap }: PlanWarning,
+  { at, offset, subject, message, isGuess, gap }: PlanWarning,
   scripts: ReadonlyMap<string, ReadScript>,
 ): void {
   const { findings } = context;
+  const about = subject.kind === null ? { what: subject.name } : { object: subject };
   const written = at.kind === 'statistics' ? writtenStatistics(context, at) : null;
   if (at.kind === 'statement') {
     const [name, statement] = statementAt(scripts, at.index);
     const inScript = placeInScript(statement, offset);
     const own = isGuess ? nameAbove(scriptText(context, name), statement.offset) : null;
     findings.omission('approximated-sql', gap, scriptPath(context, name), message, {
-      what: isGuess ? `${what} in ${own ?? name}` : what,
+      ...about,
       offset: inScript,
-      ...(isGuess && { guessedFor: [own] }),
+      ...(isGuess && { what: `${subject.name} in ${own ?? name}`, guessedFor: [own] }),
     });
   } else if (written !== null) {
-    findings.warning('guessed-statistics', written, message, { what, atKey: true });
+    findings.warning('guessed-statistics', written, message, { ...about, atKey: true });
   } else {
     const { path, ...where } = schemaPosition(context, offset);
-    findings.omission('approximated-sql', gap, path, message, { what, ...where });
+    findings.omission('approximated-sql', gap, path, message, { ...about, ...where });
   }
 }
 

@@ -21,6 +21,7 @@ import type { Replanner } from '../replans/templates.ts';
 import type { StatementPlans } from '../request.ts';
 import { fraction } from '../scans/conditions.ts';
 import type { PlannedStatement } from '../statements.ts';
+import { subjectText } from '../subjects.ts';
 import { tableName } from '../tables/catalog.ts';
 import { ddlSchema } from '../tables/ddl-schema.ts';
 import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
@@ -30,6 +31,7 @@ import { StatementExecution } from './interpreter.ts';
 import {
   allSteps,
   type Effects,
+  type InnerStatement,
   type RoutineStep,
   type Routines,
   type RowTriggerSet,
@@ -94,15 +96,13 @@ export class RoutineLibrary {
     const takesXid = this.stepsFrom(effects).some(
       (step) => step.kind === 'builtin' && isXidFunction(step.name),
     );
+    const reaches = ({ origin }: InnerStatement, why: string) =>
+      `reaches a statement in ${subjectText(origin.subject)} that ${why}`;
     const refusals = reached.flatMap(({ refusal, planned }) =>
-      refusal === null
-        ? []
-        : `reaches a statement in ${planned.origin.subject} that is not simulated: ${refusal}`,
+      refusal === null ? [] : reaches(planned, `is not simulated: ${refusal}`),
     );
     const kept = reached.flatMap(({ later, planned }) =>
-      (later?.refusals ?? []).map(
-        (why) => `reaches a statement in ${planned.origin.subject} that ${why}`,
-      ),
+      (later?.refusals ?? []).map((why) => reaches(planned, why)),
     );
     const start = statement.tokens[0]!;
     const warnings = [

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { type Clauses, clausesSchema } from '../../parse/clauses.ts';
 import { type ParameterDraw, parameterSchema } from '../parameters.ts';
 import { type PlanNode, planSchema } from '../plan.ts';
+import { type SqlSubject, subjectSchema } from '../subjects.ts';
 
 export type Scalar = string | number | boolean | null;
 
@@ -90,8 +91,7 @@ export interface Effects {
 
 /** Where a warning points: into the schema, or into a script's statement (a DO block). */
 export interface Origin {
-  /** Such as "the function pay". */
-  readonly subject: string;
+  readonly subject: SqlSubject;
   readonly at: { readonly kind: 'schema' } | { readonly kind: 'statement'; readonly index: number };
   readonly offset: number;
 }
@@ -214,7 +214,7 @@ export const routinesSchema: z.ZodType<Routines> = z.object({
       outputs: z.array(z.object({ name: z.string(), column: z.string().exactOptional() })),
       effects: effectsSchema.exactOptional(),
       origin: z.object({
-        subject: z.string(),
+        subject: subjectSchema,
         at: z.union([
           z.object({ kind: z.literal('schema') }),
           z.object({ kind: z.literal('statement'), index: z.number() }),

@@ -147,7 +147,7 @@ async function build(session: PlanningSession, sql: string): Promise<boolean> {
     session.warn(
       { kind: 'schema' },
       -1,
-      `the index of ${sql}`,
+      { kind: 'index', name: `of ${sql}` },
       `is not used by any plan: ${why}`,
       'plan',
     );

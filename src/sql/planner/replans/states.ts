@@ -47,7 +47,11 @@ export async function planStates(
     original.map((first, index) => ({
       clauses: first.clauses,
       first,
-      origin: { subject: 'the statement', at: { kind: 'statement', index }, offset: -1 },
+      origin: {
+        subject: { kind: 'statement', name: '' },
+        at: { kind: 'statement', index },
+        offset: -1,
+      },
       replan: () => replanning.plan(index),
     })),
   );
@@ -215,7 +219,7 @@ async function planIn(
     for (const plan of [generic, ...custom]) await rows.correct(plan);
     if (rows.isIncomplete) {
       const why = 'has a node whose true rows cannot be estimated; the wrong estimate is used';
-      warn(session, { ...origin, subject: 'the plan after ANALYZE' }, why, 'plan');
+      warn(session, { ...origin, subject: { kind: 'plan', name: 'after ANALYZE' } }, why, 'plan');
     }
   }
   return { generic, custom: [...custom] };

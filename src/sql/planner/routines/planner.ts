@@ -103,7 +103,7 @@ export class RoutinePlanner {
     const create = `CREATE\\s+(?:OR\\s+REPLACE\\s+)?(?:CONSTRAINT\\s+)?${kind}\\s+`;
     const pattern = new RegExp(`${create}(?:\\S+\\.)?"?${escaped}(?![\\w$])`, 'gi');
     const offset = [...this.request.schema.matchAll(pattern)].at(-1)?.index ?? 0;
-    return { subject: `the ${kind} ${name}`, at: { kind: 'schema' }, offset };
+    return { subject: { kind, name }, at: { kind: 'schema' }, offset };
   }
 
   /** Returns a function that points a builder's warnings at a line (from 1) of its body. */
@@ -208,7 +208,8 @@ export class RoutinePlanner {
     const identity = JSON.stringify([trigger.table, trigger.name, verb]);
     return this.body(routine, own, identity, [knownFields, depth], async () => {
       const { offset } = routine.isUserDefined ? this.originOf('function', routine.name) : own;
-      const origin = { ...own, subject: `the trigger function ${routine.name}`, offset };
+      const subject = { kind: 'trigger function', name: routine.name } as const;
+      const origin = { ...own, subject, offset };
       const builder = new BodyBuilder(this, await triggerScope(this, firing), origin);
       builder.scope.qualifiers.add(routine.name);
       declareTriggerVariables(builder, firing);

@@ -32,7 +32,7 @@ export async function planWithRoutines(
   const { session, request, contents } = planner;
   const { sql, node, error } = syntax;
   const at = { kind: 'statement', index } as const;
-  const origin: Origin = { subject: 'the statement', at, offset: -1 };
+  const origin: Origin = { subject: { kind: 'statement', name: '' }, at, offset: -1 };
   if (error !== null && /^(call|do)\b/i.test(sql)) {
     session.error(at, error.offset, { ...error, detail: null, hint: null });
     return null;
@@ -110,7 +110,8 @@ async function planBlock(planner: RoutinePlanner, block: DoStmt, own: Origin) {
     nodeAs(findNodes(block, 'DefElem').find(({ defname }) => defname === name)?.arg, 'String')
       ?.sval;
   const [source = '', language = 'plpgsql'] = [option('as'), option('language')];
-  const builder = new BodyBuilder(planner, new Scope(0), { ...own, subject: 'the DO block' });
+  const subject = { kind: 'DO block', name: '' } as const;
+  const builder = new BodyBuilder(planner, new Scope(0), { ...own, subject });
   if (language === 'plpgsql') {
     const signature = { source, parameters: [], returnsSet: false, returnsVoid: true };
     await translatePlpgsql(builder, signature, planner.lineLocator(builder, source), undefined);

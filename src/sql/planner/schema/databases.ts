@@ -75,7 +75,7 @@ export async function guessSchemas(
     const why =
       `is assumed to include ${schemas.join(', ')}; to set it, add ` +
       'ALTER DATABASE name SET search_path = ... to the schema';
-    session.warn({ kind: 'schema' }, -1, "the clients' search_path", why, 'none');
+    session.warn({ kind: 'schema' }, -1, { kind: "clients' search_path", name: '' }, why, 'none');
   }
   return schemas;
 }

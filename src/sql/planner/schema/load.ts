@@ -63,7 +63,7 @@ export async function loadSchema(
     session.warn(
       SCHEMA,
       database.sections.at(-1)!.offset,
-      `the database ${database.name}`,
+      { kind: 'database', name: String(database.name) },
       why,
       'none',
     );

@@ -5,6 +5,8 @@
  * attributed by the error's class and, for well-known extensions, by name.
  */
 
+import type { PlanWarning } from '../../compile/request.ts';
+import { type SqlSubject, subjectText } from '../../compile/subjects.ts';
 import type { TypeName } from '../../parse/parser.ts';
 import { findNodes, namesOf, nodeAs, objectsIn, unitsOf } from '../../parse/parser.ts';
 import type { SqlGap } from '../../script/problem.ts';
@@ -12,7 +14,7 @@ import type { ServerError } from '../pglite.ts';
 import { createdBy, describe, gapWithout, mentionsAny } from './objects.ts';
 import type { Repair } from './repairs.ts';
 import { clauseOffsets, identifier, qualified, withoutClause } from './rewrite.ts';
-import type { SchemaCommand, SchemaWarning } from './script.ts';
+import type { SchemaCommand } from './script.ts';
 
 /** Types of well-known extensions. With only these missing, another unknown type is a mistake. */
 const TYPES: readonly (readonly [extensions: RegExp, types: RegExp])[] = [
@@ -131,7 +133,7 @@ export class MissingExtensions {
   }
 
   /** One warning about everything that was left out; null if nothing was. */
-  warning(): SchemaWarning | null {
+  warning(): Omit<PlanWarning, 'at'> | null {
     if (this.firstOffset < 0) return null;
     const parts = ["not available in pgherd's embedded Postgres"];
     if (this.skipped.size > 0) parts.push(`skipped: ${listed([...this.skipped])}`);
@@ -150,13 +152,15 @@ export class MissingExtensions {
     if (!isSkipped && /^(column|relation) /.test(message)) return null;
     const needs = isSkipped ? 'It needs' : 'It may need';
     const oneOf = this.extensions.size > 1 ? 'one of ' : '';
-    return `${needs} ${oneOf}${this.subject()}, which pgherd lacks. Replace this statement.`;
+    const subject = subjectText(this.subject());
+    return `${needs} ${oneOf}${subject}, which pgherd lacks. Replace this statement.`;
   }
 
-  private subject(): string {
+  private subject(): SqlSubject {
     const names = [...this.extensions.keys()];
-    if (names.length === 0) return 'a library or dictionary that the schema names';
-    return `the extension${names.length > 1 ? 's' : ''} ${names.join(', ')}`;
+    if (names.length === 0)
+      return { kind: null, name: 'a library or dictionary that the schema names' };
+    return { kind: names.length > 1 ? 'extensions' : 'extension', name: names.join(', ') };
   }
 }
 

@@ -41,7 +41,7 @@ export async function warnOfTables(
     session.warn(
       { kind: 'statement', index },
       -1,
-      `the unlogged table ${tableName(table)}`,
+      { kind: 'unlogged table', name: tableName(table) },
       why,
       'durability',
     );

@@ -5,7 +5,7 @@
 
 import { judgeFigures } from '../../../run/judge/judge.ts';
 import type { Scenario } from '../../../scenario/model.ts';
-import type { Shortfall } from '../../estimate/checks.ts';
+import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
 import { type Estimate, estimate, resourcesOf, shareOfLimit } from '../../estimate/estimate.ts';
 import type { Situation } from '../../estimate/server.ts';
 import type { Member, Topology } from '../../estimate/topology.ts';
@@ -100,9 +100,9 @@ function judgeState(
   // Unless it takes over reads, a new primary has no more work than the old one had.
   const hasMoreWork = countReaders(after) < countReaders(healthy);
   const resources = [...found.resources, ...(hasMoreWork ? resourcesAtLimit(after) : [])];
-  const text = 'a remaining server would be saturated';
+  const texts = stateTexts('a remaining server', 'saturated');
   const full = resources
-    .map((each) => ({ kind: each.kind, factor: shareOfLimit(each), text }))
+    .map((each) => ({ kind: each.kind, factor: shareOfLimit(each), ...texts }))
     .filter(({ factor }) => factor > 1);
 
   const slow = missesIn({ ...need, checks: statedChecks(need), latencyFactors }, found);

@@ -2,7 +2,7 @@
 import { lastingRate } from '../../../hardware/presets/volume.ts';
 import { formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
-import type { Shortfall } from '../../estimate/checks.ts';
+import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
 import { loadOf } from '../../estimate/demand.ts';
 import type { Estimate } from '../../estimate/estimate.ts';
 import type { Margin } from '../../hardware-search/common/margin.ts';
@@ -29,6 +29,6 @@ export function measuredExcess(current: Current, margin: Margin, found: Estimate
   if (share === 0 || significant(share, 3) <= margin.disk) return [];
   const iops = formatNumber(significant(measuredIops(current, found), 3));
   const state = share < 1 ? `${formatPercent(share)} busy` : 'saturated';
-  const text = `its disk would be ${state} at ${iops} IOPS`;
-  return [{ kind: 'disk', factor: share / margin.disk, text }];
+  const texts = stateTexts('its disk', `${state} at ${iops} IOPS`);
+  return [{ kind: 'disk', factor: share / margin.disk, ...texts }];
 }

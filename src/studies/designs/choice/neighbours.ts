@@ -169,7 +169,7 @@ export function objectionTo(trial: Trial): string | null {
   if (hasMargin(trial)) return null;
   if (overload !== null) return overload;
   if (missed.length > 0) return `it misses ${missed.map(({ text }) => text).join(' and ')}`;
-  return corrected.shortfall?.text.replace(' would be ', ' is ') ?? null;
+  return corrected.shortfall?.asFact ?? corrected.shortfall?.text ?? null;
 }
 
 function todaysOption(chosen: Priced, today: NamedServer): MachineOption {

@@ -2,8 +2,9 @@
 
 import { COMPONENTS, daemonsOf } from '../../../components/catalog.ts';
 import { needsRemotePromotion } from '../../../components/failures/catalog.ts';
-import { pinnedEndpoints, type Reach, reachOf } from '../../../components/failures/reach.ts';
+import { type Reach, reachOf } from '../../../components/failures/reach.ts';
 import { managerOf } from '../../../components/managers/catalog.ts';
+import { describePinning, findPinnedEndpoints } from '../../../components/pinned-endpoints.ts';
 import { RULE_TEXTS } from '../../../ha/patroni/rules.ts';
 import type { Scenario } from '../../../scenario/model.ts';
 import { firstPrimaryServer } from '../../../scenario/resolve/servers.ts';
@@ -80,8 +81,9 @@ function outageCause(scenario: Scenario, finding: Finding, reach: Reach): string
 
 /** Names an endpoint that stays with a former primary after a failover. */
 function wrongRoute(scenario: Scenario, { changesRoles, row }: Finding): string | null {
-  const [pinned] = changesRoles && row.cause !== DEAD_CONNECTION ? pinnedEndpoints(scenario) : [];
-  return pinned ? `the configuration ${pinned.why.split(';')[0]}` : null;
+  const [pinned] =
+    changesRoles && row.cause !== DEAD_CONNECTION ? findPinnedEndpoints(scenario) : [];
+  return pinned ? `the configuration ${describePinning(pinned)}` : null;
 }
 
 /** Capitalizes a clause, unless it begins with the name of a part. */

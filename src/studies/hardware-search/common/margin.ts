@@ -3,7 +3,7 @@
 import type { CpuCredits } from '../../../hardware/presets/instances.ts';
 import { formatPercent } from '../../../kernel/format.ts';
 import type { SizeSection } from '../../../scenario/schema/size.ts';
-import type { Shortfall } from '../../estimate/checks.ts';
+import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
 import { breakEvenPeak } from '../../estimate/cpu.ts';
 import type { Estimate } from '../../estimate/estimate.ts';
 
@@ -57,10 +57,10 @@ export function excessesOver(
     const most = isCredits ? (margin.credits ?? usual) : usual;
     if (utilization < Math.min(1, most + (margin.isStated ? 0 : ROUNDING))) return [];
     const state = utilization < 1 ? `${formatPercent(utilization)} busy` : 'saturated';
-    const text = isCredits
-      ? `it would spend ${formatPercent(utilization)} of the CPU credits that it earns`
-      : `${name} would be ${state}`;
-    return [{ kind, factor: utilization / most, text }];
+    const texts = isCredits
+      ? { text: `it would spend ${formatPercent(utilization)} of the CPU credits that it earns` }
+      : stateTexts(name, state);
+    return [{ kind, factor: utilization / most, ...texts }];
   });
 }
 
