@@ -1,5 +1,7 @@
 /** Runs `pgherd serve --drill` on the shop. */
+
 import { join } from 'node:path';
+import { temporaryFolder } from '../helpers/folder.ts';
 import { program, start } from './command.ts';
 
 export function folderFor({ onTestFinished }) {
