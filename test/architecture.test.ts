@@ -185,7 +185,7 @@ const READS_OTHERS =
   /schema\/issues|sql\/|import\/(?:dump|log)|serve\/real|proxysql|cli\/hints|broken-stream/;
 /** These only adjust the grammar of a sentence, or know a requirement by its text. */
 const READS_OWN =
-  /report\/(?:answer\/occasion|designs\/answer|metric-words|undecided)|investigation\/requirements/;
+  /report\/(?:answer\/occasion|designs\/answer|undecided)|investigation\/requirements/;
 
 test("no code searches pgherd's own sentences for a phrase", () => {
   const paths = SOURCES.filter((file) => SEARCHES_PROSE.test(file.uncommented)).map((f) => f.path);

@@ -14,6 +14,8 @@ export interface Symptom {
     | 'growth';
   /** A clause in the present tense that names the clients: "writes of the … clients stop". */
   readonly text: string;
+  /** `text` without its length, if the run's end cuts that short. */
+  readonly withoutBound?: string;
   /** Set if it only gives the usual time of all the group's requests. */
   readonly isSteady?: true;
   /** For growth that no check asked about: the server, and the table unless it is WAL. */
@@ -37,6 +39,8 @@ export interface RootCause {
   readonly isAfterEffect?: true;
   /** Set if `text` says that the load has risen. */
   readonly hasLoadRisen?: true;
+  /** Set if `text` ends with a clause on the fault behind it: `… when pg1 loses power`. */
+  readonly namesFault?: true;
   /** The cause with which the harm began, if this one has only made it last. */
   readonly origin?: RootCause;
 }
@@ -52,6 +56,8 @@ export interface Explanation {
   readonly cause: RootCause | null;
   /** Clauses that lead from the cause to the symptom: `commits wait for the WAL flush`. */
   readonly chain: readonly string[];
+  /** The server whose absence the clients feel. */
+  readonly absent?: string;
 }
 
 export interface Diagnosis extends Explanation {
@@ -97,8 +103,8 @@ export interface Diagnosed {
 export const UNEXPLAINED: Explanation = { cause: null, chain: [] };
 
 /** Returns the explanation with further steps towards the symptom. */
-export function leadingTo({ cause, chain }: Explanation, ...steps: string[]): Explanation {
-  return { cause, chain: [...chain, ...steps] };
+export function leadingTo({ cause, chain, absent }: Explanation, ...steps: string[]): Explanation {
+  return { cause, chain: [...chain, ...steps], ...(absent && { absent }) };
 }
 
 /** From this second on, a time of the run is stated in minutes or hours. */

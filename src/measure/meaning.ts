@@ -74,10 +74,17 @@ export interface Meaning {
    * name's choices and placeholders after its subject.
    */
   readonly label: string;
+  /** Joins the label to the clients or transactions; `of` if absent. */
+  readonly preposition?: 'by';
   /** The work that a run must contain for a value of 0 to be evidence. */
   readonly needs: Work | null;
   /** Absent for a state or a count of events, which has no samples that could fail. */
   readonly samples?: Samples;
+}
+
+/** Declares a label that ends in a participle: "buffers read by" the transactions. */
+export function doneBy(meaning: Meaning): Meaning {
+  return { ...meaning, preposition: 'by' };
 }
 
 /** Declares what a metric samples. Every distribution of times must do so. */

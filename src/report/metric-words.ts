@@ -16,7 +16,7 @@ export function metricWords(name: string): string {
   if (scope === 'servers') return `${words} on ${subject}`;
   const whose = scope === 'clients' ? theClients(subject) : `${quotedName(subject)} transactions`;
   if (isCompleted && scope === 'transactions') return `completed ${whose}`;
-  return `${words} ${label.startsWith('number of') ? 'by' : 'of'} ${whose}`;
+  return `${words} ${metric.definition.meaning.preposition ?? 'of'} ${whose}`;
 }
 
 function withStatistic(label: string, statistic: string | null): string {

@@ -192,7 +192,7 @@ describe('the sentences are plain', () => {
   });
 
   test('a cause that names its fault does not repeat "when"', () => {
-    const cause = { ...crash, text: 'etcd loses its quorum when e1 stops' };
+    const cause = { ...crash, text: 'etcd loses its quorum when e1 stops', namesFault: true };
     const text = answerOf({ ...lossy, diagnoses: [suffers('loss', cause)] }, safe('b', ''));
     expect(text).toContain('are lost, because etcd loses its quorum when e1 stops.');
   });

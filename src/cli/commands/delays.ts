@@ -91,8 +91,7 @@ function guessesIn(causes: ExplainedPhases): Remedy[] {
 /** Whether a server was shut down for good, as in a cutover, and no client suffers from that. */
 function isRetirement({ kind, shutDown, phases, from }: Outage, { diagnoses }: RunResult): boolean {
   if (kind !== 'restart' || !shutDown || phases[0]!.seconds !== null || !diagnoses) return false;
-  const clauses = diagnoses.flatMap(({ cause, chain }) => [cause?.text ?? '', ...chain]);
-  return !clauses.some((clause) => clause.split(/[ ,]/).includes(from));
+  return !diagnoses.some(({ cause, absent }) => absent === from || cause?.subject === from);
 }
 
 /** Returns the settings that control the long phases, or the phase that never ended. */

@@ -67,7 +67,7 @@ function offered(family: string): Instance[] {
   return aws.filter(({ name, vcpus }) => name.startsWith(`${family}.`) && vcpus >= 2);
 }
 
-function managed(instance: Instance, hourlyPrice: number, note: string): Instance {
+function managed(instance: Instance, hourlyPrice: number): Instance {
   const series = instance.name.split('.')[0]!;
   const listed = RESERVED.find(([each]) => each.test(series));
   const [, oneYear, threeYears] = listed ?? ESTIMATED_RESERVED;
@@ -84,16 +84,21 @@ function managed(instance: Instance, hourlyPrice: number, note: string): Instanc
     priceFactors: seriesFactors(series),
     hourlyPrice,
     monthlyPrice: monthly(hourlyPrice),
-    source:
-      `Amazon RDS for PostgreSQL price list, us-east-1, Single-AZ${note}; hardware as for the ` +
-      'EC2 type',
+    source: rdsPriceSource(`db.${instance.name}`, 'Single-AZ'),
   };
+}
+
+/** Cites the price list for a class whose price is not estimated. */
+export function rdsPriceSource(name: string, deployment: string): string {
+  const note = perLarge.find(([family]) => name.startsWith(`db.${family}.`))?.[2] ?? '';
+  const list = 'Amazon RDS for PostgreSQL price list, us-east-1';
+  return `${list}, ${deployment}${note}; hardware as for the EC2 type`;
 }
 
 function estimatedClasses(family: string, like: string): Instance[] {
   const ratio = perLarge.find(([name]) => name === like)![1] / offered(like)[0]!.hourlyPrice;
   return offered(family).map((instance) => ({
-    ...managed(instance, Math.round(instance.hourlyPrice * ratio * 1e4) / 1e4, ''),
+    ...managed(instance, Math.round(instance.hourlyPrice * ratio * 1e4) / 1e4),
     isPriceEstimated: true,
     source:
       'Hardware as for the EC2 type; the price of the m8gd and r8gd classes is an estimate: ' +
@@ -102,13 +107,13 @@ function estimatedClasses(family: string, like: string): Instance[] {
 }
 
 export const rds: readonly Instance[] = [
-  ...perLarge.flatMap(([family, dollars, note]) =>
+  ...perLarge.flatMap(([family, dollars]) =>
     offered(family).map((instance) =>
-      managed(instance, Math.round((instance.vcpus / 2) * dollars * 1e4) / 1e4, note),
+      managed(instance, Math.round((instance.vcpus / 2) * dollars * 1e4) / 1e4),
     ),
   ),
   ...estimated.flatMap(([family, like]) => estimatedClasses(family, like)),
   ...Object.entries(burstable).flatMap(([family, prices]) =>
-    offered(family).map((instance, i) => managed(instance, prices[i]!, '')),
+    offered(family).map((instance, i) => managed(instance, prices[i]!)),
   ),
 ];

@@ -54,7 +54,7 @@ export function occasionOf(
   );
   const events = withQuotes(texts.join(link));
   // A cause can name the fault behind it, and one sentence should not have "when" twice.
-  const conjunction = texts.some((text) => text.includes(' when ')) ? 'because' : 'when';
+  const conjunction = causes.some((each) => each.namesFault) ? 'because' : 'when';
   const isShared = columns.every((column) =>
     column.runs.some((run) => causes.every((cause) => hasEvent(run, cause))),
   );

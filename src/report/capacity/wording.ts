@@ -3,7 +3,7 @@
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../kernel/format.ts';
 import { isPoorMatch } from '../../measure/match.ts';
 import { quotedName } from '../../measure/names.ts';
-import { SATURATED } from '../../measure/utilization/resources.ts';
+import { type Resource, SATURATED } from '../../measure/utilization/resources.ts';
 import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import { GUESSED_GROUPING } from '../../run/judge/guessed-grouping.ts';
 import { withReasonsOnce } from '../../run/undecided.ts';
@@ -302,8 +302,8 @@ function limitOf({ bottleneck }: VariantCapacity): string {
 }
 
 /** Names a resource with its utilization. A client group's name is quoted. */
-function usageText({ name, utilization }: { name: string; utilization: number }): string {
-  const resource = name.replace(/^\S+(?= sessions$)/, quotedName);
+function usageText({ kind, subject, name, utilization }: Resource): string {
+  const resource = kind === 'sessions' ? `${quotedName(subject)} sessions` : name;
   return `${resource} at ${formatPercent(utilization)}`;
 }
 

@@ -37,9 +37,6 @@ const SYMPTOMS: Readonly<Record<string, Symptom['kind']>> = {
   eventuallyWritable: 'downtime',
 };
 
-const OWN_MISTAKE = 'In this configuration,';
-const LOWER_BOUND = / for at least( [\d.]+ (ms|s|min|h)\b)+/;
-
 /** Takes one run. Returns null if the run shows neither a cause nor a known harm. */
 export function diagnoseViolation(
   subject: Subject,
@@ -74,8 +71,7 @@ export function diagnoseViolation(
   const { cause = null, chain = [], clients = [] } = found ?? {};
   const symptom = found?.symptom ?? { kind: kind ?? 'errors', text: why };
   // This run is cut short, and the violation already states how long the downtime lasts.
-  const text =
-    invariant === 'eventuallyWritable' ? symptom.text.replace(LOWER_BOUND, '') : symptom.text;
+  const text = (invariant === 'eventuallyWritable' && symptom.withoutBound) || symptom.text;
   const diagnosis: Diagnosis = { cause, chain, clients, symptom: { ...symptom, text } };
   const detail: Detail =
     symptom.kind === 'downtime' ? detailDowntime(run, diagnosis, world, result) : { proposals: [] };
@@ -130,7 +126,7 @@ function propose(
   const proposal = { ...remedy, ...(isKnown && { isKnown }), ...(dropsGuard && { dropsGuard }) };
   // The diagnosis itself states a cause that is certain.
   if (isCertain) return proposal;
-  const opening = isKnown ? 'It is a known weakness that' : OWN_MISTAKE;
+  const opening = isKnown ? 'It is a known weakness that' : 'In this configuration,';
   return { ...proposal, reason: `${opening} ${remedy.why}.` };
 }
 
@@ -141,8 +137,7 @@ function omitStatedReason(proposal: Proposal, diagnosis: Diagnosis): Proposal {
 
   const sentence = sentenceOf(diagnosis);
   const isStated = remedy.set.every((each) => sentence.includes(each.replace(/^[^=]*\./, '')));
-  const why = reason?.slice(OWN_MISTAKE.length + 1, -1);
-  return isStated || (why && sentence.includes(why)) ? remedy : proposal;
+  return isStated || (remedy.why && sentence.includes(remedy.why)) ? remedy : proposal;
 }
 
 /** Keeps the first of the proposals that make the same change. */

@@ -1,5 +1,6 @@
 /** The charges for an RDS instance and its storage. */
 
+import { rdsPriceSource } from '../../../hardware/presets/rds.ts';
 import { clusterShare } from '../../../hardware/presets/rds-regions.ts';
 import type { Charge } from '../../../measure/charges.ts';
 import type { HostSpec, Scenario } from '../../../scenario/model.ts';
@@ -17,7 +18,9 @@ export function serverCharges(host: HostSpec, scenario: Scenario): Charge[] {
   const member = {
     ...instance,
     hourlyPrice: Number((share * instance.hourlyPrice).toPrecision(6)),
-    source: instance.source.replace('Single-AZ', 'a third of a Multi-AZ DB cluster'),
+    source: instance.isPriceEstimated
+      ? instance.source
+      : rdsPriceSource(instance.name, 'a third of a Multi-AZ DB cluster'),
   };
   return machineCharges(host, member, 'instances', RDS_VOLUMES);
 }

@@ -1,6 +1,6 @@
 import type { MetricDefinition, MetricFamily, MetricSheet } from '../../family.ts';
 import { Histogram } from '../../latency/histogram.ts';
-import { lower, type Meaning, neutral, sampling } from '../../meaning.ts';
+import { doneBy, lower, type Meaning, neutral, sampling } from '../../meaning.ts';
 import type { Observed } from '../../observed.ts';
 
 function metric(
@@ -25,7 +25,7 @@ function metric(
 const DEFINITIONS: readonly MetricDefinition[] = [
   metric(
     'partitions_scanned',
-    lower('activity', 'number of partitions scanned'),
+    doneBy(lower('activity', 'number of partitions scanned')),
     'Partitions accessed by the statements of an acknowledged transaction.',
   ),
   metric(
@@ -35,12 +35,12 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   ),
   metric(
     'buffers_hit',
-    neutral('buffers', 'number of buffers hit'),
+    doneBy(neutral('buffers', 'number of buffers hit')),
     'Shared buffer hits of a transaction’s statements.',
   ),
   metric(
     'buffers_read',
-    lower('buffers', 'number of buffers read'),
+    doneBy(lower('buffers', 'number of buffers read')),
     'Pages read into shared buffers by a transaction’s statements.',
   ),
   metric(

@@ -11,7 +11,7 @@ import {
   underScopes,
 } from '../../family.ts';
 import { Histogram } from '../../latency/histogram.ts';
-import { lower, type Meaning, neutral, sampling } from '../../meaning.ts';
+import { doneBy, lower, type Meaning, neutral, sampling } from '../../meaning.ts';
 import { groupsOfSessions, type Observed } from '../../observed.ts';
 import { IN_DOUBT_METRICS, InDoubtMeter } from './in-doubt.ts';
 
@@ -23,7 +23,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   ...underScopes([
     {
       name: 'shards_touched',
-      meaning: lower('activity', 'number of shards touched'),
+      meaning: doneBy(lower('activity', 'number of shards touched')),
       kind: 'distribution',
       unit: 'count',
       judgedBy: 'window',
@@ -32,7 +32,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     },
     {
       name: 'nodes_touched',
-      meaning: lower('activity', 'number of nodes touched'),
+      meaning: doneBy(lower('activity', 'number of nodes touched')),
       kind: 'distribution',
       unit: 'count',
       judgedBy: 'window',

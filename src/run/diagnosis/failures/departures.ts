@@ -193,7 +193,8 @@ export function explainDeposal(
 function withLostQuorum(evidence: Evidence, { from, blamed }: InjectedFault): Explanation {
   const lost = lostQuorum(evidence, { from, until: from });
   if (lost === null || lost.at !== from || blamed.cause === null) return blamed;
-  return { ...blamed, cause: { ...blamed.cause, text: `${lost.text} when ${blamed.cause.text}` } };
+  const text = `${lost.text} when ${blamed.cause.text}`;
+  return { ...blamed, cause: { ...blamed.cause, text, namesFault: true } };
 }
 
 /** Describes the loss of the DCS's quorum within an interval; null if it keeps it. */

@@ -165,6 +165,7 @@ export function diagnoseSplitBrain(evidence: Evidence): Diagnosis[] {
   const isOngoing = split.until >= measured.until;
   const length = `${isOngoing ? 'at least ' : ''}${formatSeconds(seconds)}`;
   const text = `two servers accept writes for ${length} (split brain)`;
+  const bound = isOngoing && { withoutBound: 'two servers accept writes (split brain)' };
   const found = explainTwoPrimaries(evidence, own.server, own, rival);
-  return [{ clients: [], symptom: { kind: 'split brain', text }, ...found }];
+  return [{ clients: [], symptom: { kind: 'split brain', text, ...bound }, ...found }];
 }

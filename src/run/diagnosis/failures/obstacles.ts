@@ -292,9 +292,9 @@ function addConsequence(
   const wait = describeAwaitedSlot(evidence, server, trouble);
   const cause =
     found.cause && wait
-      ? { ...found.cause, text: `${wait} when ${found.cause.text}` }
+      ? { ...found.cause, text: `${wait} when ${found.cause.text}`, namesFault: true as const }
       : found.cause;
-  return leadingTo({ ...found, cause }, step);
+  return leadingTo({ ...found, cause, absent: server.name }, step);
 }
 
 /** Names the reader of a logical slot for which a shutdown waited through much of the trouble. */

@@ -176,15 +176,18 @@ function diagnoseDowntime(
   const end = toSeconds(world.sim.now);
   const isShared = operation === 'write' && reading && 2 * overlapOf(reading, gap) > lengthOf(gap);
   const how = error && isLasting(error, gap) ? `fail with ${errorText(error)}` : 'stop';
-  const time = describeLength(evidence, statedMetricOf(evidence, group, operation, gap), gap);
-  const length = `${gap.until >= end - ROUNDING ? 'at least ' : ''}${time}`;
-  const what = isShared ? 'requests' : `${operation}s`;
+  const metric = statedMetricOf(evidence, group, operation, gap);
+  const [time, remark = ''] = describeLength(evidence, metric, gap);
+  const isOngoing = gap.until >= end - ROUNDING;
+  const what = `${isShared ? 'requests' : `${operation}s`} of ${theClients(group)} ${how}`;
   // The longest gap says little about errors that go on between successes.
   const isPart = error !== null && isLasting(error, gap) && lengthOf(error) > 2 * lengthOf(gap);
   const text = isPart
     ? `${failuresText(evidence, group, error)} over ${formatSeconds(lengthOf(error))}`
-    : `${what} of ${theClients(group)} ${how} for ${length}`;
-  const diagnosis: Diagnosis = { clients: [group], symptom: { kind: 'downtime', text }, ...found };
+    : `${what} for ${isOngoing ? 'at least ' : ''}${time}${remark}`;
+  const bound = isOngoing && !isPart && { withoutBound: what + remark };
+  const symptom = { kind: 'downtime' as const, text, ...bound };
+  const diagnosis: Diagnosis = { clients: [group], symptom, ...found };
   const share = lengthOf(gap) / (end - toSeconds(world.observed.warmup));
   const harm = Math.max(share, isPart ? shareOf(evidence, group, error) : 0);
   const failure = error && isLasting(error, gap) ? error.failure : null;
@@ -211,16 +214,20 @@ function statedMetricOf(
 }
 
 /** Gives a gap the length that the report states, unless that is of another downtime. */
-function describeLength(evidence: Evidence, metric: string, gap: Interval): string {
+function describeLength(
+  evidence: Evidence,
+  metric: string,
+  gap: Interval,
+): [time: string, remark?: string] {
   const own = gap.until - gap.from;
   const stated = statedFiguresOf(evidence);
   const length = formatSeconds(stated.value(metric) ?? own);
   const figure = evidence.measured.requests[metric];
-  if (figure?.kind !== 'downtime' || !stated.followsSlo(metric)) return length;
+  if (figure?.kind !== 'downtime' || !stated.followsSlo(metric)) return [length];
 
   const { from, value, hasRecoveries } = figure;
-  if (overlapOf({ from, until: from + value }, gap) <= 0) return formatSeconds(own);
-  return hasRecoveries ? `${length} ${WITH_RECOVERIES}` : length;
+  if (overlapOf({ from, until: from + value }, gap) <= 0) return [formatSeconds(own)];
+  return [length, hasRecoveries ? ` ${WITH_RECOVERIES}` : ''];
 }
 
 function diagnoseErrors(evidence: Evidence, group: string, error: ClientError): Weighed {

@@ -145,14 +145,14 @@ const WORDINGS: Readonly<Record<WaitKind, Wording>> = {
   reconnect: [() => 'sessions pause before they connect again'],
   idle: [
     (on, what) =>
-      `they are idle${what && ' in transaction'}` +
+      `are idle${what && ' in transaction'}` +
       (on === ABANDONED ? ' on a connection that they have abandoned' : ''),
   ],
   unknown: [() => 'requests wait'],
 };
 
 /** Returns a clause for each wait of the chain, with the users that follow it. */
-export function clausesOf(chain: WaitChain): string[] {
+export function clausesOf(chain: WaitChain, idlers: 'they' | 'which' = 'they'): string[] {
   return chain.flatMap((each, i) => {
     if (isUser(each)) return [];
     const { kind } = each;
@@ -166,13 +166,14 @@ export function clausesOf(chain: WaitChain): string[] {
     if (kind === 'sleep' && chain[i - 1]?.kind === 'pool')
       return 'transactions sleep without returning their connections';
     if (kind === 'idle' && what === '' && chain[i - 2]?.kind === 'pool')
-      return 'they are idle but keep a connection for their whole session';
+      return `${idlers} are idle but keep a connection for their whole session`;
     const rest = chain.slice(i + 1);
     const next = rest.findIndex((step) => !isUser(step));
     const users = next < 0 ? rest : rest.slice(0, next);
     if (isQueuedAhead(chain.slice(i)))
       return `${requestOf(users)} waits for that lock and blocks the statements behind it`;
     const [clause, introduction = 'of'] = WORDINGS[kind as WaitKind];
+    if (kind === 'idle') return `${idlers} ${clause(on, what)}`;
     const isCircular = kind === 'wal-volume' && users[0]?.what === JOBS.walWriting;
     if (users.length === 0 || isCircular) return clause(on, what);
     // A holder that only computes or reads keeps others waiting for as long as its plan takes.

@@ -68,14 +68,14 @@ export function explainWaits(
     first.kind === 'stopped' && evidence.log.servers.find(({ name }) => name === first.on);
   const stop = stopped ? explainLastStop(evidence, stopped, during.until) : null;
   if (stop?.cause) return leadingTo(stop, ...steps);
-  const [own, ...further] = clausesOf(source);
+  const endsIdle = source.at(-1)!.kind === 'idle' && clausesOf(source).length > 1;
+  const [own, ...further] = clausesOf(source, endsIdle ? 'which' : 'they');
+  const idle = endsIdle ? `, ${further.pop()}` : '';
   const rise = riseOfLoad(evidence, source, during, group);
-  const limit = [`${withMeasure(evidence, first, own!)}${rise}`, ...further]
-    .join(', while ')
-    .replace(', while they are idle', ', which are idle');
+  const limit = [`${withMeasure(evidence, first, own!)}${rise}`, ...further].join(', while ');
   // A queued request, such as a migration, is as much the cause as the lock's holder.
   const queued = endsInQueue(path, first) ? steps.splice(0, 1) : [];
-  const text = [limit, ...queued, ...reasonsFor(evidence, main, group)].join(', and ');
+  const text = [limit + idle, ...queued, ...reasonsFor(evidence, main, group)].join(', and ');
   const risen = rise !== '' && ({ hasLoadRisen: true } as const);
   const trigger = triggerOf(evidence, source, during, group);
   // A lasting trait is only half of the cause, and the limit that it reaches is the other.
