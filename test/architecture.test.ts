@@ -184,8 +184,7 @@ const SEARCHES_PROSE = new RegExp(
 const READS_OTHERS =
   /schema\/issues|sql\/|import\/(?:dump|log)|serve\/real|proxysql|cli\/hints|broken-stream/;
 /** These only adjust the grammar of a sentence, or know a requirement by its text. */
-const READS_OWN =
-  /report\/(?:answer\/occasion|designs\/answer|undecided)|investigation\/requirements/;
+const READS_OWN = /report\/(?:designs\/answer|undecided)|investigation\/requirements/;
 
 test("no code searches pgherd's own sentences for a phrase", () => {
   const paths = SOURCES.filter((file) => SEARCHES_PROSE.test(file.uncommented)).map((f) => f.path);

@@ -30,6 +30,8 @@ export interface RootCause {
   readonly subject: string;
   /** A clause in the present tense that can follow "because": `pg1 loses power`. */
   readonly text: string;
+  /** `text` with "the clients" in place of a pronoun, for use without the symptom. */
+  readonly standalone?: string;
   /** The simulated second at which it began, if it is an event. */
   readonly at?: number;
   readonly blocker?: Blocker;

@@ -10,6 +10,7 @@ import { mainResultTable } from '../../src/report/result-table.ts';
 import { renderBrief } from '../../src/report/terminal/brief.ts';
 import { mainTable } from '../../src/report/terminal/main-table.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
+import { causedBy } from '../../src/run/diagnosis/failures/suspects.ts';
 import { oneOf } from '../../src/testing/choices.ts';
 import { compared, failover, run } from './fixtures.ts';
 
@@ -158,11 +159,12 @@ describe('the answer says what happened', () => {
   });
 
   test('with no cause for variants that suffer alike for different reasons', () => {
-    const failing = (variant: string, text: string) => {
-      const diagnoses = [suffers('errors', { kind: '', subject: '', text })];
+    const failing = (variant: string, words: Parameters<typeof causedBy>[2]) => {
+      const diagnoses = [suffers('errors', causedBy('', '', words).cause)];
       return run({ variant, metrics: { errors: 5 }, diagnoses });
     };
-    const [a, b] = [failing('a', 'they time out'), failing('b', 'the disk is full')];
+    const a = failing('a', (_, they) => `${they} time out`);
+    const b = failing('b', 'the disk is full');
     expect(answerOf(a)).toContain('5 client errors, because the clients time out');
     expect(answerOf(a, b)).not.toContain('because');
   });
@@ -197,7 +199,7 @@ describe('the sentences are plain', () => {
     expect(text).toContain('are lost, because etcd loses its quorum when e1 stops.');
   });
 
-  const timeout = { kind: 'timeout', subject: '', text: 'they time out' };
+  const timeout = causedBy('timeout', '', (_, they) => `${they} time out`).cause;
   const down = (variant: string, all: number, job: number) =>
     run({
       variant,

@@ -63,7 +63,7 @@ export function occasionOf(
     return { cause, opening: html`${conjunction} ${events}, ` };
   if (others.some(([other]) => other?.text !== cause)) return {};
   if (first.at === undefined)
-    return { cause, ending: html`, because ${withQuotes(withClients(first))}` };
+    return { cause, ending: html`, because ${withQuotes(first.standalone ?? cause)}` };
   return { cause, ending: html`${conjunction === 'when' ? '' : ','} ${conjunction} ${events}` };
 }
 
@@ -99,12 +99,5 @@ function causesIn(run: RunResult, { symptoms, group }: Suffering): RootCause[] {
 function hasEvent({ namedFaults = [], diagnoses = [] }: RunResult, { text }: RootCause): boolean {
   return [...namedFaults, ...diagnoses.map(({ cause }) => cause)].some(
     (each) => each?.text === text,
-  );
-}
-
-/** Replaces the pronoun by which a cause refers to the clients that its symptom has named. */
-function withClients({ text }: RootCause): string {
-  return text.replace(/(?<=^|rows that |rejects )(they|their)\b/, (pronoun) =>
-    pronoun === 'they' ? 'the clients' : "the clients'",
   );
 }

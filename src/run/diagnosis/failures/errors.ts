@@ -53,14 +53,18 @@ const RULES: Readonly<Record<string, Rule>> = {
   '23505': (inquiry) => laggingSequence(inquiry) ?? rejection(inquiry),
   '23514': (inquiry) =>
     isOneOf(inquiry.error, ERRORS.noPartition)
-      ? causedBy('missing partition', '', 'no partition exists for the rows that they insert')
+      ? causedBy(
+          'missing partition',
+          '',
+          (_, they) => `no partition exists for the rows that ${they} insert`,
+        )
       : rejection(inquiry),
   '25006': (inquiry) => writeToStandby(inquiry) ?? readOnlyServer(inquiry) ?? rejection(inquiry),
   '25P03': ({ route }) =>
     causedBy(
       'idle transaction',
       namesOn(route),
-      'they stay idle in a transaction beyond idle_in_transaction_session_timeout',
+      (_, they) => `${they} stay idle in a transaction beyond idle_in_transaction_session_timeout`,
     ),
   '26000': pooledStatement,
   '28000': ({ evidence, route }) => {
@@ -69,7 +73,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   },
   '3D000': (inquiry) =>
     faultOn(inquiry, 'objects') ??
-    causedBy('missing database', '', 'their database does not exist'),
+    causedBy('missing database', '', (their) => `${their} database does not exist`),
   '40001': (inquiry) =>
     isOneOf(inquiry.error, ERRORS.recoveryConflict, ERRORS.recoveryConflictEnds)
       ? recoveryConflict(inquiry)
@@ -92,7 +96,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     causedBy(
       'idle session',
       namesOn(route),
-      'their connections stay idle beyond idle_session_timeout',
+      (their) => `${their} connections stay idle beyond idle_session_timeout`,
     ),
   '58P01': (inquiry) => faultOn(inquiry, 'files'),
 };
@@ -108,7 +112,7 @@ function rejection({ error, route }: Inquiry): Explanation | null {
   return causedBy(
     'rejected statement',
     namesOn(route),
-    `${namesOn(route)} rejects their SQL with "${error.message}"`,
+    (their) => `${namesOn(route)} rejects ${their} SQL with "${error.message}"`,
   );
 }
 
@@ -301,9 +305,9 @@ function deadlock({ error, route }: Inquiry): Explanation {
   // No counter includes this conflict, so the metrics cannot name the standby.
   const servers = route.servers.filter(({ state }) => state.at(error.from) === 'hot standby');
   const names = namesOn({ ...route, servers });
-  const text =
-    `their queries conflict with recovery on ${names}, where replay holds a lock that they need ` +
-    'and waits for a page that they have pinned';
+  const text = (their: string) =>
+    `${their} queries conflict with recovery on ${names}, where replay holds a lock that they ` +
+    'need and waits for a page that they have pinned';
   return causedBy('recovery conflict', names, text);
 }
 
@@ -311,9 +315,9 @@ function recoveryConflict(inquiry: Inquiry): Explanation | null {
   const server = serverWithMost(inquiry, CONFLICT_COUNTS);
   if (server === undefined) return rejection(inquiry);
   const { kind, text: conflict } = conflictText(inquiry.evidence, server);
-  const text = `their queries ${conflict}`;
+  const text = (their = 'their') => `${their} queries ${conflict}`;
   const drop = kind === 'tablespace' && faultOn(inquiry, 'objects');
-  return drop ? leadingTo(drop, text) : causedBy('recovery conflict', server.name, text);
+  return drop ? leadingTo(drop, text()) : causedBy('recovery conflict', server.name, text);
 }
 
 function wraparound(inquiry: Inquiry): Explanation | null {
@@ -346,7 +350,7 @@ function outOfMemory(inquiry: Inquiry): Explanation | null {
     return causedBy(
       'lock table',
       server,
-      `they need more locks than max_locks_per_transaction provides on ${server}`,
+      (_, they) => `${they} need more locks than max_locks_per_transaction provides on ${server}`,
     );
   if (error.message !== '' && !isOneOf(error, ERRORS.outOfMemory)) return rejection(inquiry);
   return causedBy(
@@ -363,8 +367,8 @@ function pooledStatement(inquiry: Inquiry): Explanation | null {
   const when =
     ', as happens in transaction or statement mode if max_prepared_statements is 0 or they use ' +
     "SQL's PREPARE";
-  const text =
-    'their prepared statements do not follow them between the ' +
+  const text = (their: string) =>
+    `${their} prepared statements do not follow them between the ` +
     `server connections of ${pooler.title}${isPgBouncer ? when : ''}`;
   return causedBy('prepared statements', pooler.title, text);
 }

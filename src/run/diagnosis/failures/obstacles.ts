@@ -145,7 +145,7 @@ function explainFromStart(main: Suspect, all: readonly Suspect[], trouble: Troub
   const first = likeliest(earlier, { from: trouble.from, until: at }, trouble.since);
   const cause = first?.explain().cause;
   if (!cause || causeText(cause) === causeText(found.cause)) return found;
-  return { cause, chain: [causeText(found.cause), ...found.chain] };
+  return { ...found, cause, chain: [causeText(found.cause), ...found.chain] };
 }
 
 /** Explains the trouble by a link or a disk on the route that a fault had slowed down. */

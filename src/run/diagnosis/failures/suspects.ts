@@ -64,7 +64,12 @@ export function hitsMember(fault: InjectedFault, server: ServerLog): boolean {
   return isOwn || hitsPostgres(fault, server);
 }
 
+/** Makes a clause from the words that refer to the clients. */
+type OfClients = (their: string, they: string) => string;
+
 /** Returns the explanation of a cause that is not an injected fault. */
-export function causedBy(kind: string, subject: string, text: string): Explanation {
-  return { cause: { kind, subject, text }, chain: [] };
+export function causedBy(kind: string, subject: string, words: string | OfClients): Explanation {
+  if (typeof words === 'string') return { cause: { kind, subject, text: words }, chain: [] };
+  const [text, standalone] = [words('their', 'they'), words("the clients'", 'the clients')];
+  return { cause: { kind, subject, text, standalone }, chain: [] };
 }

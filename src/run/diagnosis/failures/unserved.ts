@@ -384,8 +384,8 @@ function explainTrouble(
   const found = hindrance ?? (wait?.cause && !isOwnSleep ? wait : own);
   const limit = error && timeoutOf(error);
   if (!limit) return found ?? wait ?? UNEXPLAINED;
-  const text = `their requests exceed ${limit}`;
-  return found ? leadingTo(found, text) : causedBy('timeout', limit, text);
+  const text = (their = 'their') => `${their} requests exceed ${limit}`;
+  return found ? leadingTo(found, text()) : causedBy('timeout', limit, text);
 }
 
 /** Explains a wait, of which the time that clients spend on connecting again is only an effect. */

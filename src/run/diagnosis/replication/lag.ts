@@ -229,8 +229,8 @@ export function diagnoseStaleReads(evidence: Evidence): Diagnosis[] {
     .find(({ subject }) => readersOf(evidence, subject, 0, Infinity).length > 0);
   if (standby === undefined) return [];
   const text = `clients miss their own writes in ${counted(count, 'read')}`;
-  const why =
-    `they read from the standby ${standby.subject} without waiting for its replay, ` +
+  const why = (_: string, they: string) =>
+    `${they} read from the standby ${standby.subject} without waiting for its replay, ` +
     `which is up to ${formatSeconds(standby.value)} behind`;
   const found = causedBy('asynchronous replay', standby.subject, why);
   return [{ clients: [], symptom: { kind: 'staleness', text }, ...found }];
