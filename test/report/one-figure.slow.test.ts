@@ -238,3 +238,16 @@ test('a fixed sleep is not taken for luck', () => {
   );
   expect(prose).not.toContain('--seeds');
 });
+
+test.each([
+  ['pg1', 1],
+  ['pg2', 0],
+])('with clients on %s, a cutover from pg1 leaves %i delays to explain', (server, count) => {
+  const { run } = screenOf(
+    'servers={pg1: {postgresql: {wal_level: logical}}, pg2: {}}',
+    'logical.up={publisher: pg1, subscribers: pg2, cutover: {at: 8s}}',
+    `${APP}.connect=${server}`,
+  );
+  expect(run.outages).toHaveLength(1);
+  expect(outageDelays(run, [{}])).toHaveLength(count);
+});
