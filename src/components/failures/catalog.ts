@@ -18,6 +18,7 @@ import { responseIn } from './section.ts';
 import { serverFailures } from './servers.ts';
 import { underSupervisor } from './supervision.ts';
 import { NoSymmetry, Symmetry } from './symmetry.ts';
+import { witnessFailures } from './witnesses.ts';
 
 export { publishedRecoveries } from '../services/published-recovery.ts';
 export { decidingOf } from './deciding.ts';
@@ -56,7 +57,7 @@ export function failuresOf(scenario: Scenario, values: Values, listsAll = false)
   const regional = controlPlaneOf(scenario);
   const daemons = daemonsOf(scenario).filter(({ host }) => !regional.includes(host ?? ''));
   const symmetry = new (listsAll ? NoSymmetry : Symmetry)(scenario, values, daemons);
-  const all = [
+  const known = [
     ...serverFailures(scenario, values, symmetry),
     ...COMPONENTS.flatMap((each) => {
       const own = each.daemons?.(scenario) ?? [];
@@ -65,6 +66,7 @@ export function failuresOf(scenario: Scenario, values: Values, listsAll = false)
     }),
     ...placeFailures(scenario, symmetry, daemons),
   ];
+  const all = [...known, ...witnessFailures(scenario, symmetry, daemons, known)];
   // A zone may have the name of a server.
   return underSupervisor(scenario, all).map((each, i) =>
     all.findIndex(({ id }) => id === each.id) === i ? each : { ...each, id: `${each.id}-2` },

@@ -1,13 +1,17 @@
 /** The failures of zones and regions, of the remaining hosts, and of everything at once. */
 
 import type { DaemonSpec } from '../../scenario/catalog.ts';
-import type { Scenario } from '../../scenario/model.ts';
+import type { HostSpec, Scenario } from '../../scenario/model.ts';
 import { serviceOf } from '../services/lookup.ts';
 import { type FailureMode, representatives } from './failure.ts';
+import { setOfDaemon } from './processes.ts';
 import { type Symmetry, zoneOf } from './symmetry.ts';
 
 /** The title of the loss of a scenario's only region. */
 export const ONLY_REGION_FAILS = 'the whole region fails';
+
+/** The redundant set of an HA manager's monitors and witnesses. */
+export const MONITORS = 'monitors';
 
 export function placeFailures(
   scenario: Scenario,
@@ -22,7 +26,8 @@ export function placeFailures(
     const parts = daemons.filter(({ host }) => host && zones.includes(zoneOf(hosts, host)));
     const near = inside.filter(({ isRemote }) => !isRemote);
     const lost = representatives(near, (each) => [each.primary, symmetry.setOf(each)]);
-    const sets = parts.map(({ target }) => (target.kind === 'store' ? target.store : target.kind));
+    const monitors = symmetry.otherHosts().filter((each) => zones.includes(each.zone));
+    const sets = [...parts.map(setOfDaemon), ...monitors.flatMap(setsOfHost)];
     return {
       zones,
       fault: used.every((zone) => zones.includes(zone)) ? null : { zone_outage: zones },
@@ -57,7 +62,8 @@ export function placeFailures(
   });
   const others = representatives(symmetry.otherHosts(), (each) => symmetry.ofHost(each));
   return [
-    ...others.map(([{ name }, cases]): FailureMode => {
+    ...others.map(([other, cases]): FailureMode => {
+      const { name } = other;
       const fault = { power_off: name };
       const title = `the host ${name} loses power`;
       const stopsPrimary = [...servers.values()].some(
@@ -69,6 +75,7 @@ export function placeFailures(
         title,
         cases,
         fault,
+        weakens: setsOfHost(other),
         ...(stopsPrimary && { stopsPrimary }),
       };
     }),
@@ -76,6 +83,11 @@ export function placeFailures(
     ...[...new Set(used.map(regionOf))].map(ofRegion),
     ...DISASTERS,
   ];
+}
+
+/** Without its monitor or witness, an HA manager may not fail over. */
+function setsOfHost({ forManager }: HostSpec): string[] {
+  return forManager ? [MONITORS] : [];
 }
 
 const RESTORED = { fault: null, needsRestore: true };

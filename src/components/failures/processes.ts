@@ -37,6 +37,11 @@ export function daemonFailures(
   return [...running.flatMap(of), ...secondLoss(set, apart, titleOf)];
 }
 
+/** Names the set of redundant daemons to which one belongs. */
+export function setOfDaemon({ target }: DaemonSpec): string {
+  return target.kind === 'store' ? target.store : target.kind;
+}
+
 /** Returns the loss of a second host among redundant daemons; nothing if there is only one. */
 export function secondLoss(
   set: string,
