@@ -108,7 +108,19 @@ export function groupSentences(given: DrillRow, { clientGroups }: Drill): string
 
 /** Returns the sentences about the loss and the cause. */
 export function harmSentences(row: DrillRow, drill: Drill): string[] {
-  return [lossSentence(row, drill), row.explanation].filter((each) => each !== null);
+  const all = [lossSentence(row, drill), row.explanation, promotionSentence(row)];
+  return all.filter((each) => each !== null);
+}
+
+function promotionSentence(row: DrillRow): string | null {
+  const { downtime, lostSeconds } = row.ifPromoted ?? {};
+  if (!downtime || !lostSeconds || ownOutcome(row).recovery === 'automatic') return null;
+  const lost =
+    lostSeconds.worst < 1
+      ? 'the last commits'
+      : `up to ${downtimeText(lostSeconds.worst)} of commits`;
+  const time = `the downtime is ${rangeText(downtime)}`;
+  return `If a person promotes a standby instead of waiting, ${time}, and ${lost} can be lost.`;
 }
 
 function lossSentence(row: DrillRow, { backups }: Drill): string | null {

@@ -50,6 +50,10 @@ export interface DrilledFailure {
   readonly cause: string | null;
   /** How a person ends the outage, without further loss, if the part takes longer to return. */
   readonly shortenedBy?: 'repair' | 'promotion' | 'restore';
+  /** The other way to end a wait for the part: a person promotes a standby that lacks commits. */
+  readonly ifPromoted?: { readonly downtime: Range; readonly lostSeconds: Range };
+  /** The synchronous standbys with which it is worst, if the HA manager's choice matters. */
+  readonly worstWithSynchronous?: readonly string[];
   /** Present if a backup is restored. */
   readonly restore?: RestoreBasis;
   /** Present for a mistake, if there is such a standby. It is promoted if there is no `restore`. */
