@@ -58,6 +58,8 @@ export interface FailureMode {
    * their sets' names, so a name occurs once for each cluster that is affected.
    */
   readonly weakens?: readonly string[];
+  /** The standbys that are synchronous when it happens, if the HA manager has a choice. */
+  readonly synchronous?: readonly string[];
   /** For a second failure: the set that lacks a member already, and the fault that caused it. */
   readonly during?: { readonly set: string; readonly fault: Values };
 }

@@ -7,6 +7,7 @@ import { serviceOf } from '../services/lookup.ts';
 import { outlivesHost } from './disks.ts';
 import type { FailureMode } from './failure.ts';
 import { reachOf } from './reach.ts';
+import { awaitedByManager, directStandbys } from './synchronous-choices.ts';
 
 export interface Remains {
   readonly lostServers: readonly string[];
@@ -82,16 +83,10 @@ function awaitedStandbys(
   scenario: Scenario,
   primary: Server,
 ): { count: number; candidates: Server[] } {
-  const { manager, spec } = managerOf(scenario);
-  const direct = standbysOf(scenario, primary).filter(
-    ({ standbyOf, isRemote }) => standbyOf === primary.name && !isRemote,
-  );
-  const managed = manager?.outline?.(spec, primary.name).synchronous;
-  if (managed?.isOn) {
-    const { count = 1, isCandidate = () => true } = managed;
-    return { count, candidates: direct.filter(isCandidate) };
-  }
+  const managed = awaitedByManager(scenario, primary);
+  if (managed) return { count: managed.count, candidates: [...managed.certain, ...managed.open] };
 
+  const direct = directStandbys(scenario, primary);
   const parsed = parseStandbyNames(primary.settings.synchronous_standby_names);
   const names = parsed.ok ? parsed.value : null;
   if (names === null) return { count: 0, candidates: [] };

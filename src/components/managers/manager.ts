@@ -142,8 +142,13 @@ export interface ManagerOutline {
     readonly isStrict: boolean;
     /** The number of standbys that a commit waits for; default 1. */
     readonly count?: number;
-    /** Whether a standby may be among those; default all. */
-    readonly isCandidate?: (standby: Server) => boolean;
+    /**
+     * Set if the manager chooses those itself. Returns the candidates in sets of equal preference,
+     * the preferred set first. Among equals, a run begins with the first in the file.
+     */
+    readonly rank?: (standbys: readonly Server[]) => Server[][];
+    /** Whether any of the candidates may confirm a commit. */
+    readonly isQuorum?: boolean;
   };
 }
 

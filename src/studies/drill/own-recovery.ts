@@ -13,8 +13,9 @@ import type { Scenario } from '../../scenario/model.ts';
 import { firstPrimary } from '../../scenario/resolve/servers.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { deriveOrThrow, prepare } from '../experiments/executor.ts';
+import { examineChoices, underChoice } from '../failover/choices.ts';
 import { worstState } from '../failover/downtime.ts';
-import { examine, firstInjection, outcomesOf } from '../failover/examine.ts';
+import { firstInjection, outcomesOf } from '../failover/examine.ts';
 import type { Finding, Findings } from '../failover/findings.ts';
 import { DEAD_CONNECTION, inject, type Observation } from '../failover/observation.ts';
 import { withShortestOutage } from '../failover/permanent-loss/outage.ts';
@@ -120,11 +121,12 @@ async function recoveryOf(
   simulator: Simulator,
 ): Promise<TimedOutcome | null> {
   // The losses are known, so no run at the real load is needed.
-  const failure = { ...known.failure, stopsPrimary: false, atWorst: null };
+  const chosen = underChoice(testbed, known.failure, known.first);
+  const failure = { ...chosen, stopsPrimary: false, atWorst: null };
   const [first] = await inject([firstInjection(testbed, failure)], simulator);
   const endsLater = worstState(first!) !== 'over' && isHeldUp(known);
   if (!endsLater && !isSooner(first!, known.first!)) return null;
-  const examined = await examine(first!, moments, simulator);
+  const examined = await examineChoices(first!, moments, simulator);
   const timed = { failure, row: simulatedRow(examined), outcomes: outcomesOf(examined) };
   const { row } = withShortestOutage(testbed, timed);
   const { writes, reads, affected, meanDowntime, recovery, isPartial, cause } = row;

@@ -29,6 +29,8 @@ export interface Examined {
   /** Whether it can lose commits although no run did. */
   readonly canLose: boolean;
   readonly withoutReturn: LossWithoutReturn | null;
+  /** The runs with the worst synchronous standbys, if the HA manager's choice of them matters. */
+  readonly worstChoice?: Examined;
 }
 
 export function outcomesOf({ probed, inFlight, canLose, withoutReturn }: Examined): Outcomes {

@@ -7,8 +7,9 @@ import { withoutRepeats } from '../experiments/executor.ts';
 import { inLockstep } from '../lockstep.ts';
 import { CannotStudy, problemsText, type Simulator } from '../simulator.ts';
 import type { Drilled } from '../verdicts/failures.ts';
+import { examineChoices, underChoice } from './choices.ts';
 import type { Conditions } from './conditions.ts';
-import { canLoseCommits, examine, firstInjection, outcomesOf } from './examine.ts';
+import { canLoseCommits, firstInjection, outcomesOf } from './examine.ts';
 import { injectOne, type Observation } from './observation.ts';
 import type { Outcomes } from './outcome.ts';
 import { withShortestOutage } from './permanent-loss/outage.ts';
@@ -97,23 +98,24 @@ async function find(plan: DrillPlan, failure: FailureMode, simulator: Simulator)
   };
   const witness = earlier?.witness;
   if (reused && witness && !mayDiffer(reused)) return reused;
+  const chosen = underChoice(testbed, failure, witness);
   const first = witness
-    ? await repeated(witness, plan, failure, simulator)
-    : await injectOne(firstInjection(testbed, failure), simulator);
+    ? await repeated(witness, plan, chosen, simulator)
+    : await injectOne(firstInjection(testbed, chosen), simulator);
   if (reused && witness && goesAlike(witness, first) && !mayLoseLess(plan, reused)) {
     const { canLoseCommits: couldLose, ...lossless } = reused.row;
     const isInDoubt = plan.mayLoseLess && failure.atWorst && couldLose;
     if (!isInDoubt || (await canLoseCommits(first.injection, [], simulator))) return reused;
     return { ...reused, row: lossless };
   }
-  const examined = await examine(first, moments, simulator);
-  const changesRoles = examined.probed.some(({ outages }) =>
+  const examined = await examineChoices(first, moments, simulator);
+  const changesRoles = (examined.worstChoice ?? examined).probed.some(({ outages }) =>
     outages.some(({ kind }) => ROLE_CHANGES.includes(kind)),
   );
   return withShortestOutage(testbed, {
     failure,
     row: simulatedRow(examined),
-    first,
+    first: examined.first,
     witness: witnessOf(examined),
     outcomes: outcomesOf(examined),
     changesRoles,

@@ -1,6 +1,7 @@
 /** Writes one failure at one moment as a scenario. */
 
 import {
+  chooseSynchronous,
   type FailureMode,
   needsRemotePromotion,
   setRemoteResponse,
@@ -122,6 +123,7 @@ export function valuesOf(injection: Injection<Setup>): Values {
   const { manager } = managerOf(probed.scenario);
   if (!endsByItself(injection)) manager?.byHand?.respondAtOnce(mapAt(values, manager.name));
   setRemoteResponse(values, probed.scenario, failure);
+  if (failure.synchronous) chooseSynchronous(values, probed.scenario, failure.synchronous);
   return values;
 }
 

@@ -16,6 +16,8 @@ import { rewindOf } from './permanent-loss/delayed-standby.ts';
 import { constant, NOTHING, overMoments, type Range, rangeOf, secondsOf, sum } from './range.ts';
 import type { AffectedGroup, DrilledFailure, Recovery } from './result.ts';
 
+type Times = Pick<DrilledFailure, 'writes' | 'reads'>;
+
 const RECOVERIES: readonly Recovery[] = ['automatic', 'waits', 'person', 'never'];
 
 /** Returns the rate that says how long a failure's outage lasts, and who ends it. */
@@ -35,9 +37,30 @@ export function simulatedRow(examined: Examined): DrilledFailure {
   const { injection } = worstOf(examined);
   const { testbed, failure } = injection;
   const seed = testbed.seed + seedOffsetOf(injection);
+  const row = rowOf(testbed, failure, outcomesOf(examined));
   return {
-    ...rowOf(testbed, failure, outcomesOf(examined)),
+    ...row,
+    ...ofWorstChoice(examined, row),
     scenario: { ...valuesOf(injection), title: failure.title, seed },
+  };
+}
+
+/** Returns the typical downtimes of the worst choice, since a mean of two choices never happens. */
+function ofWorstChoice({ worstChoice }: Examined, row: DrilledFailure): Partial<DrilledFailure> {
+  if (worstChoice === undefined) return {};
+  const { testbed, failure } = worstChoice.first.injection;
+  const own = rowOf(testbed, failure, outcomesOf(worstChoice));
+  const typicalOf = (all: Range | null, worst?: Range | null) =>
+    all && { ...all, typical: Math.max(all.typical, worst?.typical ?? 0) };
+  const timesOf = (all: Times, worst?: Times) => ({
+    writes: typicalOf(all.writes, worst?.writes),
+    reads: typicalOf(all.reads, worst?.reads),
+  });
+  const groupOf = (name: string) => own.affected.find(({ group }) => group === name);
+  return {
+    ...timesOf(row, own),
+    affected: row.affected.map((each) => ({ ...each, ...timesOf(each, groupOf(each.group)) })),
+    worstWithSynchronous: failure.synchronous ?? [],
   };
 }
 

@@ -2,7 +2,13 @@
 import { fencingBefore } from '../../../ha/fencing/fence-agent.ts';
 import { PatroniAgent } from '../../../ha/patroni/agent.ts';
 import type { InitialCluster, InitialMember } from '../../../ha/patroni/bootstrap.ts';
-import type { SyncState, Tags } from '../../../ha/patroni/cluster.ts';
+import {
+  isNofailover,
+  isNosync,
+  type SyncState,
+  syncPriority,
+  type Tags,
+} from '../../../ha/patroni/cluster.ts';
 import { Interpreter } from '../../../ha/patroni/interpreter.ts';
 import type { StatusData } from '../../../ha/patroni/keys.ts';
 import { slotNameOf } from '../../../ha/patroni/member-slots.ts';
@@ -14,7 +20,7 @@ import type { PatroniTags } from '../../../ha/patroni-settings.ts';
 import type { Store } from '../../../ha/stores/store.ts';
 import { FIRST_LSN } from '../../../postgres/lsn.ts';
 import type { Instance } from '../../../replication/instance.ts';
-import type { Scenario } from '../../../scenario/model.ts';
+import type { Scenario, Server } from '../../../scenario/model.ts';
 import { buildWatchdogs } from '../../fencing/build.ts';
 import { storeKind } from '../../stores/catalog.ts';
 import type { ManagerSite, RunningManager } from '../manager.ts';
@@ -169,18 +175,29 @@ export function publishedTags(tags: PatroniTags, behaviour: Behaviour): Tags {
   };
 }
 
-/** In synchronous mode, the first standbys in file order start out synchronous. */
+/** Returns the standbys that may be synchronous, in sets that Patroni prefers equally, best first. */
+export function rankForSync(standbys: readonly Server[], behaviour: Behaviour): Server[][] {
+  const ranked = standbys
+    .map((server) => ({ server, tags: publishedTags(server.tags, behaviour) }))
+    .filter(({ tags }) => !isNosync(tags))
+    .map(({ server, tags }) => ({ server, last: isNofailover(tags), priority: syncPriority(tags) }))
+    .sort((a, b) => Number(a.last) - Number(b.last) || b.priority - a.priority);
+  const sets = Map.groupBy(ranked, ({ last, priority }) => `${last} ${priority}`);
+  return [...sets.values()].map((set) => set.map(({ server }) => server));
+}
+
+/** In synchronous mode, the preferred standbys start out synchronous, and of equals the first. */
 function initialSync(
   scenario: Scenario,
   instances: ReadonlyMap<string, Instance>,
   leader: string,
 ): SyncState | null {
-  const { settings } = scenario.patroni!;
+  const { settings, version } = scenario.patroni!;
   if (settings.synchronous_mode === 'off') return null;
   const quorum = settings.synchronous_mode === 'quorum';
-  const candidates = [...scenario.servers.values()].filter(
-    ({ name, tags, standbyOf }) => name !== leader && !tags.nosync && standbyOf === leader,
-  );
+  const direct = [...scenario.servers.values()].filter(({ standbyOf }) => standbyOf === leader);
+  const ranked = rankForSync(direct, behaviourOf(version)).flat();
+  const candidates = quorum ? direct.filter((each) => ranked.includes(each)) : ranked;
   const wanted = Math.min(settings.synchronous_node_count, candidates.length);
   const names = candidates.map(({ applicationName }) => applicationName);
   const standbys = quorum ? names : names.slice(0, wanted);

@@ -12,7 +12,7 @@ import type { Store } from '../../stores/section.ts';
 import { withPrimaryLimits } from '../helpers.ts';
 import type { Manager } from '../manager.ts';
 import { primaryServices, serviceNames } from '../services.ts';
-import { buildPatroni } from './build.ts';
+import { buildPatroni, rankForSync } from './build.ts';
 import { listCauses } from './causes.ts';
 import { wiring } from './designs.ts';
 import { describePhases, refinePhases } from './phases.ts';
@@ -78,7 +78,7 @@ export const patroni: Manager<typeof sections, Patroni, Service> = {
     return settings.use_slots ? settings.ttl + kept : null;
   },
   leaderKey: ({ settings }) => ({ ttl: settings.ttl, renewal: settings.loop_wait }),
-  outline: ({ settings }) => ({
+  outline: ({ settings, version }) => ({
     title: 'Patroni',
     isPaused: settings.pause,
     synchronous: {
@@ -86,7 +86,8 @@ export const patroni: Manager<typeof sections, Patroni, Service> = {
       isOn: settings.synchronous_mode !== 'off',
       isStrict: settings.synchronous_mode_strict,
       count: settings.synchronous_node_count,
-      isCandidate: ({ tags }) => !tags.nosync,
+      rank: (standbys) => rankForSync(standbys, behaviourOf(version)),
+      isQuorum: settings.synchronous_mode === 'quorum',
     },
   }),
   buildAll: buildPatroni,

@@ -1,8 +1,12 @@
 /** Cuts the primary's site off from the others, which no permanent loss shows. */
 
-import { type FailureMode, remainsAfter } from '../../../components/failures/catalog.ts';
+import {
+  type FailureMode,
+  remainsAfter,
+  underEachChoice,
+} from '../../../components/failures/catalog.ts';
 import { firstInjection } from '../../failover/examine.ts';
-import { injectOne } from '../../failover/observation.ts';
+import { inject } from '../../failover/observation.ts';
 import type { Testbed } from '../../failover/testbed.ts';
 import { CannotStudy, type Simulator } from '../../simulator.ts';
 import type { SiteCut } from './result.ts';
@@ -24,8 +28,12 @@ export async function runSiteCut(testbed: Testbed, simulator: Simulator): Promis
     fault: { partition: [zones, others] },
   };
   try {
-    const { hasSplitBrain, loss } = await injectOne(firstInjection(testbed, cut), simulator);
-    return { site, hasSplitBrain, losesCommits: loss.commits > 0 };
+    const injections = underEachChoice(scenario, lost).map(({ synchronous }) =>
+      firstInjection(testbed, { ...cut, ...(synchronous && { synchronous }) }),
+    );
+    const seen = await inject(injections, simulator);
+    const hasSplitBrain = seen.some((each) => each.hasSplitBrain);
+    return { site, hasSplitBrain, losesCommits: seen.some(({ loss }) => loss.commits > 0) };
   } catch (thrown) {
     if (thrown instanceof CannotStudy) return null;
     throw thrown;

@@ -7,6 +7,7 @@ import { managerOf } from '../../../components/managers/catalog.ts';
 import { describePinning, findPinnedEndpoints } from '../../../components/pinned-endpoints.ts';
 import { RULE_TEXTS } from '../../../ha/patroni/rules.ts';
 import type { Scenario } from '../../../scenario/model.ts';
+import { listed } from '../../../scenario/problem.ts';
 import { firstPrimaryServer } from '../../../scenario/resolve/servers.ts';
 import type { Finding } from '../findings.ts';
 import { DEAD_CONNECTION } from '../observation.ts';
@@ -23,10 +24,15 @@ export function explanationOf(
   finding: Finding,
   backups: Backups,
 ): string | null {
-  const { delayedStandby: delayed, restore } = finding.row;
+  const { delayedStandby: delayed, restore, worstWithSynchronous: chosen } = finding.row;
   if (delayed?.isInTime && !restore) return delayCause(delayed);
   const cause = usualCause(scenario, finding, backups);
+  if (cause && chosen) return `${cause} ${choiceCause(chosen)}`;
   return delayed?.isInTime === false ? `${cause} ${delayCause(delayed)}` : cause;
+}
+
+function choiceCause(standbys: readonly string[]): string {
+  return `This is the worst case, in which the HA manager has made ${listed(standbys)} synchronous.`;
 }
 
 function usualCause(scenario: Scenario, finding: Finding, backups: Backups): string | null {
