@@ -138,6 +138,7 @@ async function reviewSubject(
     kind: subject.variant === undefined ? 'file' : 'variant',
     seed,
     utilization: inputs.utilization,
+    survivesSite: inputs.survive === 'site',
     availability: options.availability !== false,
     onStep: search.announce,
   });

@@ -1,5 +1,6 @@
 /** The standbys that an HA manager may choose as synchronous, on which a failure may depend. */
 
+import { toDistribution } from '../../scenario/duration-spec.ts';
 import { namesInOrder } from '../../scenario/file-order.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import { pathOf } from '../../scenario/resolve/network.ts';
@@ -101,6 +102,18 @@ export function underEachChoice(scenario: Scenario, failure: FailureMode): Failu
     ...failure,
     synchronous: all.flatMap((choices) => choices[i] ?? choices[0] ?? []).map(({ name }) => name),
   }));
+}
+
+/** Returns the choice of each cluster with the longest round trip; empty if none has a choice. */
+export function slowestChoice(scenario: Scenario): string[] {
+  const primaries = [...scenario.servers.values()].filter(({ standbyOf }) => standbyOf === null);
+  return primaries.flatMap((primary) => {
+    const rttOf = ({ zone }: Server) =>
+      toDistribution(pathOf(scenario.network, primary.zone, zone).rtt).mean;
+    const waitOf = (choice: readonly Server[]) => Math.max(...choice.map(rttOf));
+    const choices = synchronousChoices(scenario, primary).sort((a, b) => waitOf(b) - waitOf(a));
+    return choices.length > 1 ? choices[0]!.map(({ name }) => name) : [];
+  });
 }
 
 /** Orders the servers so that a run begins with the `chosen` standbys as synchronous. */

@@ -31,6 +31,7 @@ import {
   type Read,
   SIZES,
 } from './question.ts';
+import { siteLossOf } from './sites.ts';
 import { type Derivation, deriveFromServer } from './today/derivation.ts';
 import type { FittedServer, TodaysServer } from './today/server.ts';
 import { inferService, serverOn } from './today/service.ts';
@@ -222,7 +223,8 @@ export function wishesOf(
 export function survivalKeys({ survive, rto, rpo, region, sites }: Inputs): Record<string, string> {
   // The usual default is the loss of a zone, which would take every server here.
   const hasOneZone = sites === 1 || isWithoutZones(region ?? '');
-  const loss = survive ?? ((rto || rpo) && hasOneZone ? 'host' : undefined);
+  const stated = survive === 'site' ? siteLossOf() : survive;
+  const loss = stated ?? ((rto || rpo) && hasOneZone ? 'host' : undefined);
   return { ...(loss && { loss }), ...(rto && { rto }), ...(rpo && { rpo }) };
 }
 

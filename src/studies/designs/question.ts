@@ -227,10 +227,10 @@ function readRegion(text: string): Read<string> {
   };
 }
 
-function readSurvive(text: string): Read<Survivable> {
-  // Each of the user's sites is a zone of the scenario.
-  const value = SURVIVABLE.find((loss) => loss === text.toLowerCase().replace('site', 'zone'));
-  return value ? { ok: true, value } : refused(`expected one of ${SURVIVABLE.join(', ')}`);
+function readSurvive(text: string): Read<Survivable | 'site'> {
+  const words = [...SURVIVABLE, 'site'] as const;
+  const value = words.find((loss) => loss === text.toLowerCase());
+  return value ? { ok: true, value } : refused(`expected one of ${words.join(', ')}`);
 }
 
 /** Returns the text itself, which becomes a value of the scenario. */

@@ -1,12 +1,27 @@
 /** Examines a failure under each choice of synchronous standbys that the HA manager may make. */
 
-import { type FailureMode, underEachChoice } from '../../components/failures/catalog.ts';
+import {
+  chooseSynchronous,
+  type FailureMode,
+  slowestChoice,
+  underEachChoice,
+} from '../../components/failures/catalog.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { deriveOrThrow } from '../experiments/executor.ts';
 import type { Simulator } from '../simulator.ts';
+import { edited } from '../values.ts';
 import { type Examined, examine, firstInjection } from './examine.ts';
 import { inject, type Observation } from './observation.ts';
 import { goesAlike } from './repetition.ts';
 import { bySeverity, simulatedRow } from './rows.ts';
 import type { Testbed } from './testbed.ts';
+
+/** Returns the run with the synchronous standbys for which commits wait longest. */
+export function withSlowestChoice(run: Run, simulator: Simulator): Promise<Run> {
+  const { scenario } = run;
+  const changes = edited(run, (all) => chooseSynchronous(all, scenario, slowestChoice(scenario)));
+  return deriveOrThrow(simulator, run, changes);
+}
 
 /** Returns a failure under the choice of the run `like` if that is possible, else as written. */
 export function underChoice(

@@ -3,6 +3,7 @@
 import type { FailureMode } from '../../components/failures/catalog.ts';
 import { remainsAfter } from '../../components/failures/catalog.ts';
 import { isOnOwnMachines } from '../../components/wiring/own-prices.ts';
+import { isOwnSite } from '../../run/billing/own-sites.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { longerOf, nearestTo } from '../verdicts/objectives.ts';
 import type { Conditions } from './conditions.ts';
@@ -28,9 +29,12 @@ const AUTOMATIC: readonly RecoveryMethod[] = ['unaffected', 'failover', 'replace
 const METHODS: readonly RecoveryMethod[] = [...AUTOMATIC, 'repair', 'promotion', 'restore', 'none'];
 
 /** Whether a row of the review is read from this failure. */
-export function isReviewed({ kind, during, stopsPrimary }: FailureMode): boolean {
-  if (kind === 'region') return stopsPrimary === true;
-  return during === undefined && ['host', 'zone', 'mistake'].includes(kind);
+export function isReviewed(scenario: Scenario, failure: FailureMode): boolean {
+  const { kind, during, stopsPrimary, zones: [zone = '', ...more] = [] } = failure;
+  if (kind !== 'region') return during === undefined && ['host', 'zone', 'mistake'].includes(kind);
+  // Any of the user's own sites can be lost. One that is a single zone has that zone's row.
+  const region = scenario.network.zones.get(zone)?.region ?? '';
+  return stopsPrimary === true || (more.length > 0 && isOwnSite(scenario, region));
 }
 
 /** Returns a row for each kind of loss whose `failures` are all among those `found`. */
@@ -46,7 +50,7 @@ export function reviewOf(
     : { ...conditions, restores: restoresOf(scenario, clusterLoad, true) };
 
   const reviewed = failures
-    .filter(isReviewed)
+    .filter((each) => isReviewed(scenario, each))
     .sort((a, b) => Number(!a.stopsPrimary) - Number(!b.stopsPrimary));
   return REVIEWED_LOSSES.flatMap((loss) => {
     // Where a cloud has no zones, the next larger part that fails is the whole location.

@@ -1,5 +1,6 @@
 /** The recovery of topologies as they are written, by lost part. */
 
+import type { RequiredSurvival } from '../../../studies/designs/result.ts';
 import type {
   BuiltTopology,
   PartLoss,
@@ -17,7 +18,7 @@ const ALIKE = 1.5;
 /** Returns a row for each part whose loss does harm, and one for all others. */
 export function recoveryRows({ figures, requiredSurvival }: BuiltTopology): Rows {
   const rank = (row: PartLoss) => 2 * REVIEWED_LOSSES.indexOf(row.loss) + Number(!row.hasPrimary);
-  const losses = figures.losses.toSorted((a, b) => rank(a) - rank(b));
+  const losses = listPlaces(figures, requiredSurvival).toSorted((a, b) => rank(a) - rank(b));
   const cellsOf = (row: PartLoss) => {
     const [method, ...others] = formatRecovery(row, requiredSurvival);
     // Clients may stall for a while, but the primary stays.
@@ -36,18 +37,36 @@ export function recoveryRows({ figures, requiredSurvival }: BuiltTopology): Rows
 }
 
 /** Says why the loss of a primary needs a person, once for each cause. */
-export function causeLines({ figures }: BuiltTopology): string[] {
-  const causes = new Set(figures.losses.flatMap(({ cause }) => cause ?? []));
+export function causeLines({ figures, requiredSurvival }: BuiltTopology): string[] {
+  const all = listPlaces(figures, requiredSurvival);
+  const causes = new Set(all.flatMap(({ cause }) => cause ?? []));
   return [...causes].map((cause) => {
-    const losses = figures.losses.filter((row) => row.cause === cause);
+    const losses = all.filter((row) => row.cause === cause);
     const when = losses[0]?.loss === 'mistake' ? 'After' : 'If';
     return `${when} ${losses.map((row) => nameLoss(row, figures)).join(', or ')}: ${cause}`;
   });
 }
 
-function nameLoss({ loss, part, hasPrimary, cases }: PartLoss, figures: WrittenFigures): string {
-  if (part === null) return LOSSES[loss];
-  const kind = loss === 'region' && figures.ownSites.includes(part) ? 'site' : loss;
+/** Returns the losses with one row for a site and its only zone: that which a limit judges. */
+function listPlaces({ losses }: WrittenFigures, required: RequiredSurvival | null): PartLoss[] {
+  const repeated = required?.loss === 'zone' ? 'region' : 'zone';
+  return losses.filter((row) => row.loss !== repeated || !hasTwin(row, losses));
+}
+
+/** Whether another row has the same site and recovery. Backups may outlast only the zone. */
+function hasTwin(row: PartLoss, losses: readonly PartLoss[]): boolean {
+  const { site, method } = row;
+  return site !== null && losses.some((e) => e !== row && e.site === site && e.method === method);
+}
+
+function nameLoss(row: PartLoss, { ownSites, losses }: WrittenFigures): string {
+  const { loss, site, hasPrimary, cases } = row;
+  if (row.part === null) return LOSSES[loss];
+  if (loss === 'region' && site === null && ownSites.includes(row.part))
+    return 'the whole area is lost';
+  const differs = losses.some((each) => each.site === site && each.method !== row.method);
+  const isSite = site !== null && (loss === 'region' || !differs);
+  const [kind, part] = isSite ? ['site', site] : [loss, row.part];
   if (cases > 1)
     return `a ${hasPrimary && loss === 'host' ? 'primary' : kind} like ${part} is lost`;
   if (loss !== 'host') return `${part.startsWith(kind) ? '' : `${kind} `}${part} is lost`;
@@ -93,9 +112,12 @@ export function comparedLosses(all: readonly WrittenFigures[]): Rows {
   };
   const ofPrimary = (loss: PartLoss['loss']) => (row: PartLoss) =>
     row.hasPrimary && row.loss === loss;
+  const isOnePlace = all.every(({ losses }) =>
+    losses.filter(ofPrimary('zone')).every((row) => hasTwin(row, losses)),
+  );
   return [
     ...rowsFor('primary lost', ofPrimary('host')),
-    ...rowsFor('its zone lost', ofPrimary('zone')),
+    ...(isOnePlace ? [] : rowsFor('its zone lost', ofPrimary('zone'))),
     ...rowsFor(`its ${area} lost`, ofPrimary('region')),
     ...rowsFor('another part lost', (row) => !row.hasPrimary && row.part !== null),
     ...rowsFor('mistaken DELETE', ({ loss }) => loss === 'mistake'),

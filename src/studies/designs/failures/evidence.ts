@@ -70,7 +70,8 @@ export function evidenceFrom(
   const ofRegion = losesRegion ? regionFailures(scenario, failures) : [];
   const entryFor = (id: string) => profile.drill[id] ?? HARMLESS;
   const region = rowsOf(ofRegion, entryFor, conditions, names);
-  const lost = rowsOf(failures.filter(isReviewed), entryFor, conditions, names).found;
+  const reviewed = failures.filter((each) => isReviewed(scenario, each));
+  const lost = rowsOf(reviewed, entryFor, conditions, names).found;
   const exposed = (rows: readonly FailureRow[]): readonly FailureRow[] => {
     if (canLoseIn(standard.row)) return rows.map(withPossibleLoss);
     // The profile's runs lost nothing, but they may have waited for a standby.

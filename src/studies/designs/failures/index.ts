@@ -106,7 +106,9 @@ async function fromRuns(
   const testbed = await testbedFor(question, simulator);
   const standard = await standardFailure(testbed, simulator);
   const ofYear = availability ? relevantFailures(testbed) : [];
-  const relevant = testbed.failures.filter((each) => isReviewed(each) || ofYear.includes(each));
+  const relevant = testbed.failures.filter(
+    (each) => isReviewed(testbed.scenario, each) || ofYear.includes(each),
+  );
   const profile = await profileFailures({ standard, failures: relevant }, simulator);
   const { loaded: run, failures, unprobed } = testbed;
   const evidence = evidenceFrom(

@@ -45,11 +45,11 @@ async function drillFailures(
   failures: readonly FailureMode[],
   simulator: Simulator,
 ): Promise<Findings[]> {
-  const loaded = failures.filter((each) => isReviewed(each) && each.stopsPrimary);
+  const loaded = failures.filter((each) => isReviewed(testbed.scenario, each) && each.stopsPrimary);
   const others = failures.filter((each) => !loaded.includes(each));
   const short = await shortFindings(testbed, others, simulator);
   const repeated = short.found
-    .filter(({ failure, row }) => isReviewed(failure) && !row.isHarmless)
+    .filter(({ failure, row }) => isReviewed(testbed.scenario, failure) && !row.isHarmless)
     .map(({ failure }) => failure);
   const moments = USUAL_MOMENTS;
   const renewed = await withRenewals(testbed, moments, simulator);

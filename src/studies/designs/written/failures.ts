@@ -18,6 +18,7 @@ import type { Simulator } from '../../simulator.ts';
 import { unprobedText } from '../../verdicts/failures.ts';
 import { type Judgement, judge, undecided } from '../../verdicts/judge.ts';
 import type { DesignReviewRow } from '../result.ts';
+import { siteWith } from '../sites.ts';
 import type { FailureFigures } from './result.ts';
 import { runSiteCut } from './site-cut.ts';
 
@@ -51,7 +52,8 @@ export async function runFailures(
   const isFull = needs.includes('drill') || needs.includes('year');
   const moments = USUAL_MOMENTS;
   const testbed = await withRenewals(await testbedOf(baseline, simulator), moments, simulator);
-  const failures = testbed.failures.filter((each) => isFull || isReviewed(each));
+  const reviewed = testbed.failures.filter((each) => isReviewed(testbed.scenario, each));
+  const failures = isFull ? testbed.failures : reviewed;
   const findings = await findingsOf({ testbed, failures, moments }, simulator);
   const drilled = isFull ? drilledOf(findings, estimateYear(findings)) : undefined;
   const faulted = needs.includes('faults') ? await standardFailure(testbed, simulator) : undefined;
@@ -63,9 +65,10 @@ export async function runFailures(
     return marked.map((row) => ({ ...row, ...unknown }));
   };
   const review = rowsOf(testbed.failures);
-  const losses = testbed.failures.filter(isReviewed).flatMap((failure) => {
+  const losses = reviewed.flatMap((failure) => {
     const { id, kind, stopsPrimary: hasPrimary = false, cases = 1 } = failure;
     const part = kind === 'mistake' ? null : id.slice(id.indexOf(':') + 1);
+    const site = siteWith(testbed.loaded, failure.zones ?? []);
     const rows = rowsOf([failure]).filter(({ loss }) => loss === kind);
     const finding = findings.found.find(({ row }) => row.id === id);
     return rows.map((row) => {
@@ -76,7 +79,7 @@ export async function runFailures(
         : describeQuietLoss(testbed, failure, row);
       const ofReturn = finding?.outcomes?.withoutReturn && HARM_OF_RETURN;
       const cause = [own, ofReturn].filter(Boolean).join(' ') || null;
-      return { ...row, part, hasPrimary, cause, cases };
+      return { ...row, part, site, hasPrimary, cause, cases };
     });
   });
   const { unprobed, restores } = testbed;

@@ -51,6 +51,8 @@ export interface SiteCut {
 export interface PartLoss extends DesignReviewRow {
   /** The name of the host, zone or region; null for a mistake. */
   readonly part: string | null;
+  /** The user's own site, if the part is the whole of one. A site's only zone has it too. */
+  readonly site: string | null;
   readonly hasPrimary: boolean;
   /**
    * Explains a promotion, a repair, a delayed standby, a quiet hour's loss, or the harm that the

@@ -15,6 +15,8 @@ import type { Scenario } from '../../../scenario/model.ts';
 import { listed } from '../../../scenario/problem.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { baselineOf } from '../../baseline/baseline.ts';
+import { deriveOrThrow } from '../../experiments/executor.ts';
+import { withSlowestChoice } from '../../failover/choices.ts';
 import { secondsOf } from '../../failover/range.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
 import { hasBackups } from '../../failover/restore.ts';
@@ -26,6 +28,7 @@ import type { Simulator } from '../../simulator.ts';
 import { withGaps } from '../../verdicts/gaps.ts';
 import { survivalIn } from '../compare.ts';
 import { latencyOf, verdictOf } from '../figures.ts';
+import { siteLossOf } from '../sites.ts';
 import { ALLOWED_FOR, warningsByName } from '../warnings.ts';
 import { runFailures, withoutFailures } from './failures.ts';
 import { describeUnmeasured, listClientGroups, listMachines } from './figures.ts';
@@ -60,9 +63,11 @@ export interface Reviewed {
 export async function reviewFile(
   given: Run,
   simulator: Simulator,
-  options: ReviewOptions & OpenHardwareOptions,
+  options: ReviewOptions & OpenHardwareOptions & { readonly survivesSite?: boolean },
 ): Promise<Reviewed> {
-  const { run, choice } = await chooseOpenHardware(given, simulator, options);
+  const site = options.survivesSite ? { 'drill.survive.loss': siteLossOf(given) } : {};
+  const asked = await deriveOrThrow(simulator, given, site);
+  const { run, choice } = await chooseOpenHardware(asked, simulator, options);
   const review = await reviewAsWritten(run, simulator, options);
   const figures = { ...review.figures, ...(choice && { openHardware: choice }) };
   return { run, review: { ...review, figures } };
@@ -80,7 +85,8 @@ export async function reviewAsWritten(
   const ownSites = regionsOf(scenario).filter((each) => isOwnSite(scenario, each));
   const [region = '', ...otherRegions] = regionsOf(scenario);
   const isOwn = isOnOwnMachines(values) || ownSites.length === 1 + otherRegions.length;
-  const baseline = await baselineOf(run, simulator, { seed, samplesBuffers: true });
+  const slowest = await withSlowestChoice(run, simulator);
+  const baseline = await baselineOf(slowest, simulator, { seed, samplesBuffers: true });
   const load = await runLoad(baseline, simulator);
 
   const requirements = requirementsOf(scenario);
