@@ -222,8 +222,28 @@ test.each([
   ['region', 'us-east-1', true, 'region us-east-1 is lost'],
   ['region', 'office', true, 'site office is lost'],
 ])('the review as written names the lost %s %s', (loss, part, hasPrimary, name) => {
-  const lost = { ...row(loss, 'failover', 60, 0), part, hasPrimary, cases: 1, affected: [] };
+  const site = part === 'office' ? part : null;
+  const lost = { ...row(loss, 'failover', 60, 0), part, site, hasPrimary, cases: 1, affected: [] };
   const figures = { losses: [lost], ownSites: ['office'], clientGroups: [] };
   const [, [failure]] = recoveryRows({ figures, requiredSurvival: null });
   expect(failure).toBe(name);
+});
+
+test.each([
+  [null, 'restore', ['site dc1 is lost']],
+  ['zone', 'restore', ['site dc1 is lost ✗']],
+  ['region', 'restore', ['site dc1 is lost ✗']],
+  ['region', 'none', ['zone a is lost ✗', 'site dc1 is lost ✗']],
+])('a site with one zone has one row for one outcome, to survive %s', (loss, method, names) => {
+  const shared = { site: 'dc1', hasPrimary: true, cases: 1, affected: [] };
+  const losses = [
+    { ...row('zone', 'restore', 600, 0), ...shared, part: 'a' },
+    { ...row('region', method, 600, 0), ...shared, part: 'dc1' },
+  ];
+  const figures = { losses, ownSites: ['dc1'], clientGroups: [] };
+  const [, ...rows] = recoveryRows({
+    figures,
+    requiredSurvival: loss && { loss, rto: 60, rpo: null },
+  });
+  expect(rows.map((cells) => cells[0] + (cells.join().includes('✗') ? ' ✗' : ''))).toEqual(names);
 });

@@ -107,3 +107,28 @@ test("every pair of a shard counts, although only one shard's standby hosts a po
   const primaryOf = (name) => run.scenario.servers.get(name).primary;
   expectAllPairs(run, (first, second) => primaryOf(first) === primaryOf(second));
 });
+
+describe('with a witness', () => {
+  test.each([2, 4])('every pair of DCS members counts once, of which %i are on servers', (size) => {
+    const servers = cluster(size);
+    const members = [...Object.keys(servers).map((host) => ({ host })), 'c'];
+    const run = loaded({ servers, patroni: {}, etcd: { members } });
+    const hosts = size + 1;
+    expect(estimatedPairs(run, () => true) / (hosts * (hosts - 1))).toBeCloseTo(1, 2);
+  });
+
+  test('a monitor is down together with each server, in either order', () => {
+    const run = loaded({ servers: cluster(2), pg_auto_failover: {} });
+    expect(estimatedPairs(run, () => true) / 6).toBeCloseTo(1, 2);
+  });
+
+  test('a server without a member of the DCS is paired with none', () => {
+    const run = loaded({
+      servers: cluster(2),
+      patroni: {},
+      etcd: { members: [{ host: 'pg1' }, 'b', 'c'] },
+    });
+    const isMixed = (...names) => names.includes('pg2') && !names.includes('pg1');
+    expect(estimatedPairs(run, isMixed)).toBe(0);
+  });
+});

@@ -1,6 +1,6 @@
 /** Estimates whether the servers that a required loss leaves carry the peak load. */
 
-import { managerOf } from '../../../components/managers/catalog.ts';
+import { awaitedByManager } from '../../../components/failures/synchronous-choices.ts';
 import { read } from '../../../measure/reading.ts';
 import type { Scenario, Server } from '../../../scenario/model.ts';
 import type { Baseline } from '../../baseline/baseline.ts';
@@ -69,10 +69,9 @@ function successorsAfter(scenario: Scenario, { lostServers, method }: PartLoss):
   );
   if (method === 'promotion') return left;
 
-  const { manager, spec } = managerOf(scenario);
   const eligible = left.filter((each) => {
-    const { isOn, isCandidate } = manager?.outline?.(spec, each.primary).synchronous ?? {};
-    const mayBeSynchronous = !isOn || (isCandidate?.(each) ?? true);
+    const awaited = awaitedByManager(scenario, scenario.servers.get(each.primary)!);
+    const mayBeSynchronous = !awaited || [...awaited.certain, ...awaited.open].includes(each);
     return canTakeOver(scenario, each) && !each.tags.nofailover && mayBeSynchronous;
   });
   const highest = Math.max(...eligible.map(({ tags }) => tags.failover_priority));

@@ -1,0 +1,91 @@
+/** The worst case of a topology, in runs of its failures. */
+import { describe, expect, test } from 'vitest';
+import { loadScenario } from '../../src/index.ts';
+import { harmSentences } from '../../src/report/drill/failure-wording.ts';
+import { reviewFile } from '../../src/studies/designs/written/review.ts';
+import { drill } from '../../src/studies/drill/drill.ts';
+import { localSimulator } from '../../src/studies/local-simulator.ts';
+
+const connect = { hosts: 'all', target_session_attrs: 'read-write', connect_timeout: '2s' };
+const app = { count: 2, rate: '5/s', run: 'simple-update' };
+
+function loaded(values: object) {
+  const workload = { pgbench: { scale: 1 }, clients: { app } };
+  const result = loadScenario(JSON.stringify({ workload, ...values }));
+  if (!result.ok) throw new Error(JSON.stringify(result.problems));
+  return result.runs[0];
+}
+
+function drilled(run, ...only: string[]) {
+  return drill(run, localSimulator(), { only, moments: 1, remedies: false });
+}
+
+function reviewed(run, options: object) {
+  return reviewFile(run, localSimulator(), { name: 'file', kind: 'file', seed: 1, ...options });
+}
+
+describe("the order of Patroni's standbys changes no verdict", () => {
+  /** Returns a cluster with a distant and a local standby, in both orders. */
+  function bothOrders(tags: object, more: object) {
+    const standbys = Object.entries({
+      far: { zone: 'b', standby_of: 'pg1' },
+      near: { zone: 'a', standby_of: 'pg1', tags },
+    });
+    const shared = {
+      network: {
+        zones: { a: 'east', b: 'west', c: 'north' },
+        rtt: { 'east~west': '20ms', 'east~north': '1ms', 'west~north': '1ms' },
+      },
+      patroni: { synchronous_mode: 'on' },
+      etcd: { members: ['a', 'b', 'c'] },
+      workload: {
+        pgbench: { scale: 1 },
+        clients: { app: { ...app, connect, socket_timeout: '5s' } },
+      },
+    };
+    return [standbys, standbys.toReversed()].map((each) =>
+      loaded({ ...shared, ...more, servers: { pg1: { zone: 'a' }, ...Object.fromEntries(each) } }),
+    );
+  }
+
+  test.each([
+    [{}, 'failed', ['near']],
+    [{ nosync: true }, 'held', undefined],
+    [{ sync_priority: 0 }, 'held', undefined],
+  ])('of a drill, if the local one has the tags %j', async (tags, verdict, worst) => {
+    for (const run of bothOrders(tags, { drill: { rto: '2min' } })) {
+      const { requirements, failures } = await drilled(run, 'zone:a');
+      expect([requirements[0].verdict, failures[0].worstWithSynchronous]).toEqual([verdict, worst]);
+    }
+  });
+
+  test('on latency, which is that of the distant one', async () => {
+    for (const run of bothOrders({}, { slo: ['latency.p50 < 15ms'] })) {
+      const { review } = await reviewed(run, { availability: false });
+      expect(review.status).toBe('misses');
+    }
+  });
+});
+
+test('a synchronous pair in two rooms survives the loss of a room, but not of its site', async () => {
+  const run = loaded({
+    network: { zones: { a: 'main', b: 'main', c: 'spare' }, rtt: { 'main~spare': '10ms' } },
+    servers: {
+      pg1: { zone: 'a', postgresql: { synchronous_standby_names: 'pg2' } },
+      pg2: { zone: 'b', standby_of: 'pg1' },
+      pg3: { zone: 'c', standby_of: 'pg1' },
+    },
+    drill: { survive: { rpo: '0s' } },
+  });
+  const { review } = await reviewed(run, { survivesSite: true });
+  expect(review.checks[0]).toMatchObject({ holds: false, brokenBy: ['region:main'] });
+});
+
+test('a long outage has the time of the wait, and that of a promotion as after a loss', async () => {
+  const result = await drilled(loaded({ design: 'single+replica' }), 'zone');
+  const outage = result.failures.find(({ id }) => id === 'zone:a');
+  const { downtime, lostSeconds } = result.review.find(({ loss }) => loss === 'zone');
+  expect(outage).toMatchObject({ recovery: 'waits', ifPromoted: { downtime, lostSeconds } });
+  expect(outage.writes.worst).toBeGreaterThan(2 * downtime.worst);
+  expect(harmSentences(outage, result).join(' ')).toMatch(/promotes a standby.* 40 min.* 5 s/);
+});
