@@ -111,7 +111,7 @@ test("every pair of a shard counts, although only one shard's standby hosts a po
 describe('with a witness', () => {
   test.each([2, 4])('every pair of DCS members counts once, of which %i are on servers', (size) => {
     const servers = cluster(size);
-    const members = [...Object.keys(servers).map((host) => ({ host })), 'c'];
+    const members = [...Object.keys(servers).map((host) => ({ name: host, host })), 'c'];
     const run = loaded({ servers, patroni: {}, etcd: { members } });
     const hosts = size + 1;
     expect(estimatedPairs(run, () => true) / (hosts * (hosts - 1))).toBeCloseTo(1, 2);
@@ -126,7 +126,7 @@ describe('with a witness', () => {
     const run = loaded({
       servers: cluster(2),
       patroni: {},
-      etcd: { members: [{ host: 'pg1' }, 'b', 'c'] },
+      etcd: { members: [{ name: 'pg1', host: 'pg1' }, 'c', 'c'] },
     });
     const isMixed = (...names) => names.includes('pg2') && !names.includes('pg1');
     expect(estimatedPairs(run, isMixed)).toBe(0);

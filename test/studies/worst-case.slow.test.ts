@@ -67,7 +67,7 @@ describe("the order of Patroni's standbys changes no verdict", () => {
   });
 });
 
-test('a synchronous pair in two rooms survives the loss of a room, but not of its site', async () => {
+test('a synchronous pair in two rooms loses commits with its site', async () => {
   const run = loaded({
     network: { zones: { a: 'main', b: 'main', c: 'spare' }, rtt: { 'main~spare': '10ms' } },
     servers: {
@@ -81,7 +81,7 @@ test('a synchronous pair in two rooms survives the loss of a room, but not of it
   expect(review.checks[0]).toMatchObject({ holds: false, brokenBy: ['region:main'] });
 });
 
-test('a long outage has the time of the wait, and that of a promotion as after a loss', async () => {
+test('a long outage has the time of the wait, and that of a promotion', async () => {
   const result = await drilled(loaded({ design: 'single+replica' }), 'zone');
   const outage = result.failures.find(({ id }) => id === 'zone:a');
   const { downtime, lostSeconds } = result.review.find(({ loss }) => loss === 'zone');

@@ -1,7 +1,7 @@
 /** Compares the failures of a scenario with and without a remedy. */
 
 import type { Finding } from '../failover/findings.ts';
-import { differs } from '../failover/repetition.ts';
+import { differs } from '../failover/repeats/repetition.ts';
 import type { DrilledFailure, Year } from '../failover/result.ts';
 import type { ChangedFailure, TriedRemedy } from './result.ts';
 

@@ -175,7 +175,7 @@ export function publishedTags(tags: PatroniTags, behaviour: Behaviour): Tags {
   };
 }
 
-/** Returns the standbys that may be synchronous, in sets that Patroni prefers equally, best first. */
+/** Returns the standbys that may be synchronous, in sets of equal preference, best first. */
 export function rankForSync(standbys: readonly Server[], behaviour: Behaviour): Server[][] {
   const ranked = standbys
     .map((server) => ({ server, tags: publishedTags(server.tags, behaviour) }))

@@ -32,7 +32,7 @@ export function explanationOf(
 }
 
 function choiceCause(standbys: readonly string[]): string {
-  return `This is the worst case, in which the HA manager has made ${listed(standbys)} synchronous.`;
+  return `In this worst case, the HA manager has made ${listed(standbys)} synchronous.`;
 }
 
 function usualCause(scenario: Scenario, finding: Finding, backups: Backups): string | null {

@@ -5,16 +5,16 @@ import {
   type FailureMode,
   slowestChoice,
   underEachChoice,
-} from '../../components/failures/catalog.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { deriveOrThrow } from '../experiments/executor.ts';
-import type { Simulator } from '../simulator.ts';
-import { edited } from '../values.ts';
-import { type Examined, examine, firstInjection } from './examine.ts';
-import { inject, type Observation } from './observation.ts';
+} from '../../../components/failures/catalog.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { deriveOrThrow } from '../../experiments/executor.ts';
+import type { Simulator } from '../../simulator.ts';
+import { edited } from '../../values.ts';
+import { type Examined, examine, firstInjection } from '../examine.ts';
+import { inject, type Observation } from '../observation.ts';
+import { bySeverity, simulatedRow } from '../rows.ts';
+import type { Testbed } from '../testbed.ts';
 import { goesAlike } from './repetition.ts';
-import { bySeverity, simulatedRow } from './rows.ts';
-import type { Testbed } from './testbed.ts';
 
 /** Returns the run with the synchronous standbys for which commits wait longest. */
 export function withSlowestChoice(run: Run, simulator: Simulator): Promise<Run> {

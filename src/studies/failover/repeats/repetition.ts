@@ -1,12 +1,12 @@
 /** Repeats a known failure in a changed scenario, and tells whether it goes another way there. */
-import type { FailureMode } from '../../components/failures/catalog.ts';
-import { toSeconds } from '../../kernel/time.ts';
-import type { Simulator } from '../simulator.ts';
-import { worstState } from './downtime.ts';
-import { type Examined, firstInjection, holdNeededFor } from './examine.ts';
-import { endsByItself } from './injection.ts';
-import { injectOne, type Observation } from './observation.ts';
-import type { Testbed } from './testbed.ts';
+import type { FailureMode } from '../../../components/failures/catalog.ts';
+import { toSeconds } from '../../../kernel/time.ts';
+import type { Simulator } from '../../simulator.ts';
+import { worstState } from '../downtime.ts';
+import { type Examined, firstInjection, holdNeededFor } from '../examine.ts';
+import { endsByItself } from '../injection.ts';
+import { injectOne, type Observation } from '../observation.ts';
+import type { Testbed } from '../testbed.ts';
 
 const NOISE = { seconds: 3, share: 0.2 };
 /** After a long fault, the back-off of TCP decides by chance when clients return. */
