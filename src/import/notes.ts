@@ -76,6 +76,7 @@ export class Notes {
     this.add(declared({ kind: 'warning', source, text }, gap));
   }
 
+  /** Warns that a part of the cluster is left out of the scenario. */
   dropped(text: string, gap: DeclaredGap): void {
     this.add(declared({ kind: 'warning', source: '', text, dropsPart: true }, gap));
   }

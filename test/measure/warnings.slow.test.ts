@@ -121,7 +121,7 @@ describe('no code branches on the wording of a message', () => {
     expect(line.match(BRANCH)).toHaveLength(1);
   });
 
-  test('in src and bench', () => {
+  test('in the source and the programs beside it', () => {
     const found = sourceFiles('src', 'bench', 'scripts', 'validation')
       .filter(({ path }) => !FOREIGN.some((each) => path.startsWith(each)))
       .flatMap(({ path, text }) =>

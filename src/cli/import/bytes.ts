@@ -17,7 +17,7 @@ const UNPACKERS: readonly (readonly [RegExp, string])[] = [
   [/^504b0304/, 'unzip'],
 ];
 
-/** The formats in which a log may stay, by their unpacker. `finishFlush` allows a mere start. */
+/** The formats in which a log may stay, by unpacker. `finishFlush` unpacks a truncated input. */
 const CODECS = new Map([
   [
     'gunzip',

@@ -179,8 +179,6 @@ export interface HaManagerNeeds {
   readonly failoverTime?: Nanoseconds;
   /** Copied from the definition. */
   readonly agent?: string;
-  /** The daemon's name in reports, if that is not `agent`. */
-  readonly agentTitle?: string;
   /** Copied from the definition. */
   readonly switchesOver?: boolean;
 }

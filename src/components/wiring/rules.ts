@@ -143,7 +143,7 @@ export interface Design {
   readonly sites?: number;
   /** A sentence fragment, such as `three servers under Patroni`. */
   readonly summary: string;
-  /** Returns the summary with `zones`, such as `two sites`, if it takes as many as there are. */
+  /** Returns the summary with `zones`, such as `two sites`, in place of `three zones`. */
   summaryIn?(zones: string): string;
   readonly hosting: Hosting;
   /** Set on the one that a drill proposes to a server of this hosting that nothing replaces. */

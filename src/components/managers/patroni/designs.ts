@@ -66,15 +66,16 @@ const REPLICATION = {
   },
 };
 
-/** Returns a cluster in one region, over three zones unless `own` names others. */
+/** Returns a cluster in one region, over three zones unless `fixedZones` names others. */
 function clusterOf(
   replication: Replication,
   standbys: number,
   hosts: string,
-  own?: string,
+  fixedZones?: string,
 ): Design {
   const { base, summary, settings } = REPLICATION[replication];
-  const summaryIn = (zones: string) => `${hosts} in ${own ?? zones} under Patroni, with ${summary}`;
+  const summaryIn = (zones: string) =>
+    `${hosts} in ${fixedZones ?? zones} under Patroni, with ${summary}`;
   return {
     name: base,
     summary: summaryIn('three zones'),

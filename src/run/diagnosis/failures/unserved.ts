@@ -284,8 +284,10 @@ export function diagnoseDuplicates(evidence: Evidence): Diagnosis[] {
     explainLostReplies(evidence, trouble.route, { from: at - delay, until: at + SLACK })[0] ??
     explainHindrance(evidence, trouble) ??
     UNEXPLAINED;
-  const step = 'they retry requests that have already committed';
-  const found = cause ? { cause, chain: [step] } : causedBy('retry', group, step);
+  const step = (they: string): string => `${they} retry requests that have already committed`;
+  const found = cause
+    ? { cause, chain: [step('they')] }
+    : causedBy('retry', group, (_, they) => step(they));
   const requests = `${counted(count, 'request')} of ${theClients(group)}`;
   const text = `${requests} ${count === 1 ? 'is' : 'are'} applied more than once`;
   return [{ clients: [group], symptom: { kind: 'duplicates', text }, ...found }];
