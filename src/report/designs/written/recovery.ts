@@ -17,7 +17,9 @@ const ALIKE = 1.5;
 
 /** Returns a row for each part whose loss does harm, and one for all others. */
 export function recoveryRows({ figures, requiredSurvival }: BuiltTopology): Rows {
-  const rank = (row: PartLoss) => 2 * REVIEWED_LOSSES.indexOf(row.loss) + Number(!row.hasPrimary);
+  const sizeOf = ({ loss, site }: PartLoss) =>
+    REVIEWED_LOSSES.indexOf(site && figures.ownSites.includes(site) ? 'region' : loss);
+  const rank = (row: PartLoss) => 2 * sizeOf(row) + Number(!row.hasPrimary);
   const losses = listPlaces(figures, requiredSurvival).toSorted((a, b) => rank(a) - rank(b));
   const cellsOf = (row: PartLoss) => {
     const [method, ...others] = formatRecovery(row, requiredSurvival);
