@@ -198,10 +198,11 @@ test.each([0, 18, 22, 26])('beside %i cautions, the guessed load and size stay',
   expect(text.includes('$777')).toBe(text.includes('--cpu-time'));
 });
 
-test('the cheaper choice states its lost data', () => {
+test('the cheaper choice claims only the goal that it shares, and states its lost data', () => {
   const figures = { monthly: 50, review: [row('host', 'restore', 600, 300)] };
   const text = summaryOf([best, design('lone', 'meets', figures)]);
-  expect(text).toMatch(/`lone` qualifies too, at \$50.* can lose 5 min of commits/);
+  expect(text).toMatch(/fails over by itself.*`lone` meets the requirements too, at \$50/);
+  expect(text).toMatch(/`lone` .* no automatic failover.* can lose 5 min of commits/);
 });
 
 test('with an RPO of 0, the answer says when commits go on without a synchronous copy', () => {

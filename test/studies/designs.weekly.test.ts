@@ -80,6 +80,21 @@ test('the command needs no file, and its application has the size that was asked
   expect(bytes / (3 * 1024 ** 3)).toBeCloseTo(1, 1);
 });
 
+test.each(['[mistake,total-loss]', '[total-loss]'])(
+  'the nearest designs recover from a lost region, if %s are accepted',
+  (accepted) => {
+    const set = ['--set', 'drill.disaster.rto=10s', '--set', `drill.accept=${accepted}`];
+    const { stdout } = pgherd('compare', '--load', '50/s', '--estimate', ...set, '--json', '-');
+    const { designs, nearest } = JSON.parse(stdout);
+    const downtimes = nearest.map((name) => {
+      const { review } = designs.find((each) => each.name === name).figures;
+      return review.find(({ loss }) => loss === 'region').downtime?.worst;
+    });
+    expect(downtimes).toEqual([1, 2, 3].map(() => expect.any(Number)));
+    expect(downtimes[0]).toBe(Math.min(...downtimes));
+  },
+);
+
 test('an estimate is labelled, and leaves a requirement undecided', () => {
   const { status, stdout } = pgherd('compare', '--designs', 'rds', '--estimate');
   expect([status, stdout.split('\n\n')[0]]).toEqual([0, expect.stringMatching(/estimate/i)]);

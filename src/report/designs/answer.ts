@@ -323,7 +323,9 @@ export function describeCheaper(comparison: DesignComparison): string {
 
   const drawbacks = drawbacksOf(advice, cheaper, comparison);
   const but = drawbacks && `, but it ${drawbacks}`;
-  return `${quotedName(cheaper.name)} qualifies too${priceClause(cheaper)}${but}.`;
+  // It shares only this goal with the recommended design, and not that one's other merits.
+  const goal = goalOf(designs, cheaper.status !== 'meets');
+  return `${quotedName(cheaper.name)} ${goal} too${priceClause(cheaper)}${but}.`;
 }
 
 function goalOf(designs: readonly ComparedDesign[], isExpected: boolean, margin = ''): string {

@@ -1,7 +1,10 @@
 /** Describes and measures the requirements that a design misses. */
 
 import { ln } from '../../kernel/arithmetic.ts';
-import type { Judgement } from '../verdicts/judge.ts';
+import type { Requirement } from '../../run/requirements.ts';
+import type { ReviewRow } from '../failover/review-row.ts';
+import { type Judgement, missedOf } from '../verdicts/judge.ts';
+import { judgeSurvival } from '../verdicts/survival.ts';
 
 /** The gap of a miss without figures, such as the loss of all data. It exceeds any other. */
 const UNMEASURED = 100;
@@ -23,6 +26,25 @@ export function measureGap(
     else gap += 1 + Math.abs(ln(left / right));
   }
   return gap;
+}
+
+/**
+ * Measures by how much the loss of the region misses the limits on disasters that it breaks. Their
+ * own judgements have no figures, so a design that never recovers would seem as near as any other.
+ */
+export function listRegionMisses(
+  requirements: readonly Requirement[],
+  missed: readonly Judgement[],
+  region: ReviewRow | undefined,
+): Judgement[] {
+  if (region === undefined) return [];
+  const broken = missed.filter(({ brokenBy }) => brokenBy?.includes(region.failure));
+  const judged = requirements.flatMap((each) => {
+    if (each.needs !== 'drill' || !broken.some(({ text }) => text === each.text)) return [];
+    const survival = { ...each, needs: 'survival', loss: 'region' } as const;
+    return judgeSurvival(survival, { review: [region], unprobed: [] });
+  });
+  return missedOf(judged);
 }
 
 export function describeChecks(checks: readonly Judgement[]): string {

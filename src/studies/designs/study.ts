@@ -31,7 +31,7 @@ import { estimateDesign, refusalOf } from './entries.ts';
 import { confirmedFailures, estimatedFailures } from './failures/index.ts';
 import type { Examined } from './figures.ts';
 import { expectMisses, verdictOn } from './figures.ts';
-import { measureGap } from './misses.ts';
+import { listRegionMisses, measureGap } from './misses.ts';
 import type { DesignOptions } from './options.ts';
 import { describeSites, inOwnTerms } from './own-designs.ts';
 import { periodOf } from './purchase/period.ts';
@@ -248,10 +248,13 @@ export class Study implements Context {
   private gapOf(examined: Examined, checks: ComparedDesign['checks'] = []): number {
     const missed = [...expectMisses(examined, this.basis), ...missedOf(checks)];
     const distinct = new Map(missed.map((each) => [each.text, each]));
-    const recovered = requirementsOf(this.basis.run.scenario)
+    const requirements = requirementsOf(this.basis.run.scenario);
+    const region = examined.failures.figures.review.find(({ loss }) => loss === 'region');
+    const ofRegion = listRegionMisses(requirements, missed, region);
+    const recovered = requirements
       .filter((each) => each.needs === 'survival' && examined.failures.judge(each).holds)
       .map(({ text }) => text);
-    return measureGap([...distinct.values()], recovered);
+    return measureGap([...distinct.values(), ...ofRegion], recovered);
   }
 
   private entryOfChoice({ chosen, ...candidate }: Choice): Entry {
