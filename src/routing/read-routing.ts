@@ -85,6 +85,13 @@ export class ReadRouter {
     return 1 + chosen[chosen.length === 1 ? 0 : this.random.integer(0, chosen.length - 1)]!;
   }
 
+  /** Returns every destination that `read` can have at present. */
+  listReadTargets(): number[] {
+    if (this.clock.now >= this.refreshAt) this.refresh();
+    const replicas = this.chosen.map((i) => 1 + i);
+    return replicas.length === 0 || this.options.primaryShare ? [WRITES, ...replicas] : replicas;
+  }
+
   /** Whether different connections to the target with this index may reach different servers. */
   isBalanced(place: number): boolean {
     return place !== WRITES && this.options.replicas[place - 1]!.isBalanced === true;

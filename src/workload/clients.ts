@@ -20,7 +20,7 @@ import {
 } from '../kernel/index.ts';
 import { Queue } from '../kernel/queue.ts';
 import type { ConnectionOptions } from '../routing/libpq.ts';
-import type { ReadRouter } from '../routing/read-routing.ts';
+import { type ReadRouter, WRITES } from '../routing/read-routing.ts';
 import { ArrivalTimes } from './arrival-times.ts';
 import type { Connections } from './connections.ts';
 import { evenDraws } from './even-draws.ts';
@@ -32,7 +32,7 @@ import { PoolEntry, type PoolOptions, type SessionPool } from './pool.ts';
 import { QueuePool } from './queue-pool.ts';
 import { RequestGuard, type RequestLimits } from './request-guard.ts';
 import { RetryBudget, type Retrying } from './retry.ts';
-import type { Script } from './script.ts';
+import { needsWriteServer, type Script } from './script.ts';
 import { APPLICATION_DOWN, APPLICATION_KILLED, Session } from './session.ts';
 import { Borrower, type SharedPool, type SharedPoolOptions } from './shared-pool.ts';
 import { ClientThread } from './thread.ts';
@@ -136,6 +136,8 @@ export class ClientGroup {
   readonly processes: ProcessGroup;
   /** The time from which no request begins, not even a queued one. */
   readonly closesAt: Nanoseconds;
+  /** Whether sessions with a route connect when they start, and not when they need a server. */
+  opensConnections = false;
   private isDown = false;
   private readonly random: Random;
   private readonly totalWeight: number;
@@ -220,6 +222,17 @@ export class ClientGroup {
   /** From now on, each transaction of the mix runs almost exactly as often as its weight says. */
   evenOutMix(): void {
     if (this.options.mix.length > 1) this.evenDraw = evenDraws(this.random);
+  }
+
+  /** Returns the targets of the group's route to which its mix sends transactions. */
+  listTargets(): number[] {
+    const { router, mix, reread } = this.options;
+    if (!router) return [];
+    const used = mix.filter(({ weight }) => weight > 0).map(({ script }) => script);
+    const targets = [...used, ...(reread ? [reread.script] : [])].flatMap((script) =>
+      needsWriteServer(script) ? WRITES : router.listReadTargets(),
+    );
+    return [...new Set(targets)];
   }
 
   /** Draws the next transaction from the weighted mix. */

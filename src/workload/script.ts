@@ -62,3 +62,8 @@ export function statement(
 export function commitRecord(): CommitRecord {
   return new CommitRecord();
 }
+
+/** Whether a route sends every run of a script to its write server. */
+export function needsWriteServer({ writes, readPreference }: Script): boolean {
+  return readPreference ? readPreference === 'primary' : writes;
+}

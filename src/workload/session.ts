@@ -19,7 +19,7 @@ import { RepeatableExecution } from './repeatable.ts';
 import { DEADLINE_EXCEEDED, type RequestGuard, SHED } from './request-guard.ts';
 import { Reread } from './reread.ts';
 import { Attempts, UNKNOWN, WORTH_ANOTHER_TRY } from './retry.ts';
-import { type Execution, type Script, statement } from './script.ts';
+import { type Execution, needsWriteServer, type Script, statement } from './script.ts';
 import { SessionSchedule } from './session-schedule.ts';
 import type { ClientThread } from './thread.ts';
 import { Ticks } from './ticks.ts';
@@ -135,6 +135,7 @@ export class Session {
     const connectsFirst = !this.connectsLater && cache === null && guard === null;
     if (this.schedule !== null) yield* this.awaitTurn(this.schedule);
     if (!connectsFirst && !this.connectsLater && sim.now < ends) yield* this.connect();
+    if (group.opensConnections && this.keepsConnections()) yield* this.connectToTargets();
     transactions: while (group.isWorking) {
       this.activity = 'idle';
       if (this.schedule !== null && !(yield* this.awaitTurn(this.schedule))) continue;
@@ -418,6 +419,21 @@ export class Session {
     return false;
   }
 
+  /** Whether the session has connections of its own, which last as long as the run. */
+  private keepsConnections(): boolean {
+    const { connectionPerTransaction, schedule } = this.group.options;
+    const reconnects = connectionPerTransaction || this.transactionsLeft !== null;
+    return !reconnects && this.pool === null && !schedule?.job;
+  }
+
+  /** Connects to each server that the session's route would sooner or later send it to. */
+  private *connectToTargets() {
+    for (const target of this.group.listTargets()) {
+      this.connections.use(target);
+      yield* this.connect();
+    }
+  }
+
   /** Maintains the pooled connection while the session is idle. */
   private *keep() {
     const { sim, events } = this.group.context;
@@ -488,10 +504,9 @@ export class Session {
     if (!router && this.isMidRequest()) return true;
     if (!router) return yield* pool ? this.borrow(arrival, WRITES) : this.connect(arrival);
     const { now } = this.group.context.sim;
-    const { writes, readPreference } = arrival.script;
-    const isFixed = readPreference
-      ? readPreference === 'primary'
-      : writes || ownWrites.isPinned(now);
+    const { readPreference } = arrival.script;
+    const isFixed =
+      needsWriteServer(arrival.script) || (!readPreference && ownWrites.isPinned(now));
     const place = isFixed ? WRITES : router.read(readPreference === 'replica');
     if (pool !== null) {
       if (!(yield* this.borrow(arrival, place))) return false;

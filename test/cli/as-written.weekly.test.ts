@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { lawSeeds } from '../../scripts/shared/seeds.ts';
 import { EXHAUSTIVE } from '../../scripts/tests/sample.ts';
+import { cpuSecondsAt } from '../../src/components/workloads/weight.ts';
 import { formatRoughSeconds } from '../../src/kernel/format.ts';
 import { Random } from '../../src/kernel/index.ts';
 import { temporaryFolder } from '../helpers/folder.ts';
@@ -66,6 +67,84 @@ test('each server and client group has the figures of a plain run of its variant
     for (const { name, latency } of figures.clientGroups)
       expect(latency.p50 / metrics[`clients.${name}.latency.p50`]).toBeCloseTo(1, 1);
   }
+});
+
+/** Clients that read from a standby beside them, and write to a primary that is 200 ms away. */
+function distantWriters(writeShare) {
+  return saved(
+    'distant.yaml',
+    `network: {zones: {a: home, b: abroad}, rtt: {home~abroad: 200ms, same-zone: 1ms}}
+hardware:
+  db: {cores: 6, memory: 8GB, price: 100}
+  threaded: {cores: 4, threads_per_core: 2, memory: 8GB, price: 100}
+servers:
+  pg1: {zone: a, hardware: db}
+  pg2: {zone: b, hardware: threaded, standby_of: pg1}
+routing: {split: {writes: pg1, reads: [pg2]}}
+workload:
+  pgbench: {scale: 2}
+  transactions:
+    look: SELECT sum(abalance) FROM pgbench_accounts WHERE aid BETWEEN 1 AND 20000
+    note: INSERT INTO pgbench_history (tid, bid, aid, delta) VALUES (1, 1, 1, 1)
+  clients:
+    far:
+      zone: b
+      count: 40
+      rate: 50/s
+      run: {look: ${1 - writeShare}, note: ${writeShare}}
+      connect: routing.split
+variants:
+  central: {set: {workload.clients.far.connect: pg1}}
+`,
+  );
+}
+
+test.each([0.03, 0.8])('reads and writes (%d) are apart, and pay for no login', async (share) => {
+  const [{ figures }] = (await json('compare', distantWriters(share), ...QUICK)).designs;
+  const [{ read, write, samples }] = figures.clientGroups;
+  // Each is one round trip. A login would add several.
+  expect(write.p50).toBeGreaterThan(0.19);
+  expect(write.p99).toBeLessThan(0.3);
+  expect(read.p99).toBeLessThan(0.02);
+  expect(read.samples + write.samples).toBe(samples);
+});
+
+test('a group that only reads has no latency of writes', async () => {
+  const [{ figures }] = (await json('compare', SITES, ...QUICK)).designs;
+  const [app, far] = figures.clientGroups;
+  expect(app).toMatchObject({ read: null, write: app.latency });
+  expect(far).toMatchObject({ read: far.latency, write: null });
+});
+
+test('the terminal and the page state the question, the cores, and reads and writes', async () => {
+  const page = join(folder, 'question.html');
+  const options = [...QUICK, '--variant', 'central', '--html', page];
+  const { out } = await pgherdInProcess(['compare', distantWriters(0.5), ...options]);
+  const plain = readFileSync(page, 'utf8').replace(/<[^>]*>/g, ' ');
+  for (const text of [out, plain].map((each) => each.replace(/\s+/g, ' '))) {
+    // pgbench's tables take 15 MB for each unit of scale.
+    expect(text).toMatch(/50 transactions\/s at the peak and 3\d(\.\d)? MB of data/);
+    expect(text).toMatch(/1 round trip and [\d.]+ [µm]s of the servers’ CPU time/);
+    expect(text).toMatch(/1(\.0+)? ms within a zone and 200 ms between abroad and home/);
+    expect(text).toMatch(/6 cores, 8GB.*4 threads, 8GB/);
+    expect(text).not.toContain('vCPU');
+    expect(text).toMatch(/p99 of far .*? reads \d(\.\d+)? ms 2\d\d ms writes 2\d\d ms 2\d\d ms/);
+    expect(text).toMatch(/50\/s .*? reads [\d.]+ ms [\d.]+ ms writes 2\d\d ms 2\d\d ms/);
+  }
+});
+
+test('the stated CPU time of a request is the weight that the file gives it', async () => {
+  const file = saved(
+    'weight.yaml',
+    `hardware: {db: {cores: 4, memory: 8GB}}
+servers: {pg1: {}}
+workload: {clients: {app: {builtin: web, data: 1GB, rate: 20/s, weight: heavy}}}
+`,
+  );
+  const [{ figures }] = (await json('compare', file, ...QUICK)).designs;
+  const weight = cpuSecondsAt({ workload: 'web', reads: 0.8 }, 'heavy');
+  expect(Math.abs(figures.question.cpuSeconds / weight - 1)).toBeLessThan(0.2);
+  expect(figures.question.dataBytes / 2 ** 30).toBeCloseTo(1, 1);
 });
 
 test('only traffic that leaves the own sites is charged', async () => {

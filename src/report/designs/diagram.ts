@@ -8,7 +8,7 @@ import { formatWhole } from '../../kernel/format.ts';
 import { parseStandbyNames, priorityOf } from '../../replication/standby-names.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
-import { machineName } from '../../studies/designs/choice/neighbours.ts';
+import { serverMachineName } from '../../studies/designs/choice/neighbours.ts';
 import type { DesignFigures } from '../../studies/designs/result.ts';
 import { isCoordinator } from '../../studies/experiments/instruments/transaction-meter.ts';
 import { type Topology, type TopologyNode, topologyOf } from '../topology/topology.ts';
@@ -30,7 +30,7 @@ export function diagramOf(scenario: Scenario, machines?: Machines): Topology {
           detail: describeRole(node, states),
           hardware: machines
             ? nameMachine(node, scenario, machines)
-            : machineName(machineOf(scenario, node.id)),
+            : serverMachineName(scenario, node.id),
         }
       : { ...node, detail: describeHost(node, scenario) },
   );

@@ -26,6 +26,8 @@ export interface ExperimentOptions extends WorkLimit {
    * cost by several percent, if rare ones do much of the work.
    */
   readonly isMixEven?: boolean | undefined;
+  /** Lets sessions with a route connect to all their servers when they start. */
+  readonly opensConnections?: boolean | undefined;
   /** Starts from the steady load that the pilots of this seed measure; default the run's own. */
   readonly pilotSeed?: number | undefined;
   /** Brings forward the autovacuums that the load would cause within this many seconds. */

@@ -19,9 +19,11 @@ export interface ExperimentWatch {
 export function watchExperiment(
   world: World,
   scenario: Scenario,
-  { stop, vacuumHorizon, workLimit, paidPilots, countsTables, isMixEven }: ExperimentOptions,
+  options: ExperimentOptions,
   pilots: PilotWork = {},
 ): ExperimentWatch {
+  const { stop, vacuumHorizon, workLimit, paidPilots, countsTables, isMixEven } = options;
+  if (options.opensConnections) for (const group of world.groups) group.opensConnections = true;
   if (isMixEven) for (const group of world.groups) group.evenOutMix();
   const hasFailed = stop && watchForFailure(world.observed, scenario, stop);
   const vacuums = vacuumHorizon ? new EarlyVacuums(world, scenario, vacuumHorizon) : null;

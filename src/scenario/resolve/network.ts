@@ -1,6 +1,6 @@
 import { regionNames, regionRoundTrip } from '../../hardware/presets/regions.ts';
-import { MICROSECOND, MILLISECOND } from '../../kernel/time.ts';
-import { constantDuration, type DurationSpec } from '../duration-spec.ts';
+import { MICROSECOND, MILLISECOND, toSeconds } from '../../kernel/time.ts';
+import { constantDuration, type DurationSpec, toDistribution } from '../duration-spec.ts';
 import { namesInOrder } from '../file-order.ts';
 import type { Network, NetworkPath, Zone } from '../model.ts';
 import { naturalCompare } from '../natural-order.ts';
@@ -35,6 +35,11 @@ export function pathKey(a: string, b: string): string {
 /** Returns the link between two zones. */
 export function pathOf(network: Network, a: string, b: string): NetworkPath {
   return network.paths.get(pathKey(a, b))!;
+}
+
+/** Returns the mean round trip between two zones, in seconds. */
+export function roundTripSeconds(network: Network, a: string, b: string): number {
+  return toSeconds(toDistribution(pathOf(network, a, b).rtt).mean);
 }
 
 const MOST_ZONES = 200;

@@ -10,7 +10,7 @@ import {
 } from '../experiments/instruments/transactions.ts';
 import { inLockstep } from '../lockstep.ts';
 import { heldPeak } from '../shortcuts/held-peak.ts';
-import { bufferSample, warmStart } from '../shortcuts/start.ts';
+import { bufferSample, OPEN_CONNECTIONS, warmStart } from '../shortcuts/start.ts';
 import { windowOf, withoutFaults } from '../shortcuts/window.ts';
 import { CannotStudy, type Sample, type Simulator } from '../simulator.ts';
 import { removing } from '../values.ts';
@@ -48,6 +48,8 @@ export interface BaselineOptions {
   readonly keepsCredits?: boolean;
   /** Gives the peaks only a sample of large caches, unless the scenario chooses its own. */
   readonly samplesBuffers?: boolean;
+  /** Keeps the first connections of sessions with a route out of the peaks' latencies. */
+  readonly opensConnections?: boolean;
 }
 
 /** A window has fewer transactions if they would cost more CPU seconds than this. */
@@ -77,7 +79,10 @@ export async function baselineOf(
   const transactions = await readingOf(simulator, TRANSACTION_PROFILES, run, null);
   const peaks = await inLockstep(simulator, peaksOf(run.scenario), async (phase, own) => {
     const held = await frozenAt(phase, run, own, keepsCredits);
-    const shortcuts = options.samplesBuffers ? bufferSample(held, '1GB') : [];
+    const shortcuts = [
+      ...(options.samplesBuffers ? bufferSample(held, '1GB') : []),
+      ...(options.opensConnections ? [OPEN_CONNECTIONS] : []),
+    ];
     const frozen = await prepareOrThrow(own, { run: held, shortcuts });
     const rates = ratesAt({ run, transactions }, phase);
     const work = totalOf(transactions, rates, 'work') / totalOf(transactions, rates);

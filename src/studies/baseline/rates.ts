@@ -52,7 +52,7 @@ export function ratesAt(
 export function totalOf(
   transactions: Baseline['transactions'],
   rates: Rates,
-  demand?: keyof Demands,
+  demand?: keyof Demands | 'roundTrips',
 ): number {
   const all = [...rates.values()].flatMap((own) => [...own]);
   const each = (name: string) => (demand ? transactions.get(name)![demand] : 1);

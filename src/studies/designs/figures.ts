@@ -301,7 +301,7 @@ function headroomIn({ windows }: Confirmed, estimated: Headroom): Headroom {
   return { headroom, busiest };
 }
 
-type LatencyKind = 'read' | 'write' | 'all';
+export type LatencyKind = 'read' | 'write' | 'all';
 
 function latencyFigures(
   scenario: Scenario,
@@ -314,11 +314,21 @@ function latencyFigures(
   };
 }
 
-/** Returns the latency at the peak where its tail is longest. */
-export function latencyOf(windows: readonly Sample[], kind: LatencyKind): Latency | null {
+/** Names the distribution of a latency, of all clients or of one group. */
+export function latencyMetric(kind: LatencyKind, group?: string): string {
+  const scope = group === undefined ? '' : `clients.${group}.`;
+  return kind === 'all' ? `${scope}latency` : `${scope}latency.${kind}`;
+}
+
+/** Returns the latency at the peak where its tail is longest, of all clients or of one group. */
+export function latencyOf(
+  windows: readonly Sample[],
+  kind: LatencyKind,
+  group?: string,
+): Latency | null {
   const all = windows.flatMap(({ result }) => {
     const [p50, p99] = ['p50', 'p99'].map((p) =>
-      read(result.metrics).value(kind === 'all' ? `latency.${p}` : `latency.${kind}.${p}`),
+      read(result.metrics).value(`${latencyMetric(kind, group)}.${p}`),
     );
     return p50 === null ? [] : [{ p50: p50!, p99: p99! }];
   });

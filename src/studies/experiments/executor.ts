@@ -104,7 +104,9 @@ async function simulateAll(
       : experiment.stop;
     const vacuumHorizon = shortcuts.find((each) => each.vacuumHorizon)?.vacuumHorizon;
     const { countsTables, isMixEven, pilotSeed } = experiment;
-    requests.push({ run, seed, observes, stop, vacuumHorizon, countsTables, isMixEven, pilotSeed });
+    const opensConnections = shortcuts.find((each) => each.opensConnections)?.opensConnections;
+    const options = { observes, stop, countsTables, isMixEven, pilotSeed };
+    requests.push({ run, seed, ...options, vacuumHorizon, opensConnections });
   }
   const results = await simulator.simulate(requests);
   return requests.map((request, index) => sampleOf(request, results[index]!));

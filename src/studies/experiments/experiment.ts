@@ -48,6 +48,7 @@ export interface Experiment extends Arrangement {
 /** A run has at most one shortcut of each name; a later one replaces it. */
 type ShortcutName =
   | 'warm start'
+  | 'open connections'
   | 'buffer sample'
   | 'early checkpoint'
   | 'early vacuum'
@@ -62,6 +63,7 @@ export interface Shortcut {
   /** Makes the changes that depend on the servers, after the hardware has been applied. */
   edit?(values: Values): void;
   readonly vacuumHorizon?: number;
+  readonly opensConnections?: true;
   /** Whether a run of it may have a `rareEventIn`, from its first measured moment. */
   beginsWithEvent?(run: Run): boolean;
   /** Returns the event that the shortcut has put into a sample; null if there is none. */

@@ -19,6 +19,12 @@ export function warmStart(keepsCredits: boolean): Shortcut {
   };
 }
 
+/**
+ * Lets sessions with a route connect during the warm-up. Otherwise each would connect to a server
+ * in its first transaction there, and in a short run those are enough to set the p99.
+ */
+export const OPEN_CONNECTIONS: Shortcut = { name: 'open connections', opensConnections: true };
+
 export function spendCredits(values: Values): void {
   removeFromStarts(values, 'burst_credits');
   mapAt(values, 'start')['burst_credits'] = 'empty';

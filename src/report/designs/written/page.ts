@@ -16,6 +16,7 @@ import { diagramOf } from '../diagram.ts';
 import type { PageOptions } from '../page.ts';
 import { PAGE_CSS } from '../page-style.ts';
 import { type Rows, wordColumns } from '../table.ts';
+import { describeQuestion } from './question.ts';
 import { causeLines, recoveryRows } from './recovery.ts';
 import { groupRows, listBuilt, serverRows, sideBySideRows } from './tables.ts';
 import {
@@ -28,7 +29,7 @@ import {
 
 const BREAK = html`<br>`;
 const WRITTEN_CSS = `
-#overview .figures tbody th { white-space: pre; }
+#overview .figures tbody th, .client-groups .figures tbody th { white-space: pre; }
 .topology-review td { white-space: normal; }
 .topology-review h3 { margin: 1rem 0 .3rem; }
 @media print { .topology-review { break-before: page; } }`;
@@ -73,9 +74,10 @@ function topologyMarkup(topology: BuiltTopology, scenario: Scenario | undefined)
   const items = mergeItems(figures.bill).sort((a, b) => (b.monthly ?? 0) - (a.monthly ?? 0));
   return html`<div class="topology-review"><h2>${name}</h2>
 ${summary && summary !== name ? html`<p>${summary}</p>` : null}
+<p>${describeQuestion(figures)}</p>
 ${scenario ? scrolling(topologySvg(diagramOf(scenario))) : null}
 <h3>Servers at the peak</h3>${marked(serverRows(figures))}
-<h3>Client groups</h3>${marked(groupRows(figures))}
+<h3>Client groups</h3><div class="client-groups">${marked(groupRows(figures))}</div>
 ${figures.review.length > 0 ? recovery : null}
 ${checks.length > 0 ? html`<h3>Other requirements</h3><ul>${checks}</ul>` : null}
 <p class="why">${withCodeSpans(noteSentences(topology).join(' '))}</p>

@@ -1,6 +1,7 @@
 /** The tables of a review of topologies as they are written. The first row is the header. */
 
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../../kernel/format.ts';
+import type { Latency } from '../../../studies/designs/result.ts';
 import type {
   BuiltTopology,
   GroupFigures,
@@ -29,11 +30,17 @@ export function sideBySideRows(all: readonly BuiltTopology[]): Rows {
     figures === reference ? '' : formatDifference(figures.monthly, reference?.monthly ?? null),
   );
   const groups = new Set(all.flatMap(({ figures }) => figures.clientGroups.map(nameOf)));
-  const latencies = [...groups].map((name) =>
-    rowOf(`p99 of ${name}`, ({ clientGroups }) =>
-      formatTail(clientGroups.find((each) => each.name === name)),
-    ),
-  );
+  const latencies = [...groups].flatMap((name) => {
+    const groupIn = ({ clientGroups }: WrittenFigures) =>
+      clientGroups.find((each) => each.name === name);
+    const kinds = new Set(all.flatMap(({ figures }) => listKinds(groupIn(figures))));
+    return [
+      rowOf(`p99 of ${name}`, (figures) => formatTail(groupIn(figures))),
+      ...[...kinds].map((kind) =>
+        rowOf(`  ${kind}s`, (figures) => formatLatency(groupIn(figures)?.[kind], 'p99')),
+      ),
+    ];
+  });
   return [
     ['', ...all.map(({ name, status }) => name + MARKS[status])],
     rowOf('monthly cost', ({ monthly }) => dollars(monthly)),
@@ -56,6 +63,15 @@ function formatDifference(monthly: number | null, reference: number | null): str
   return difference === 0
     ? 'the same'
     : (difference > 0 ? '+' : '−') + dollars(Math.abs(difference));
+}
+
+/** Returns the kinds of transaction that are shown apart: none unless the group has both. */
+export function listKinds(group: GroupFigures | undefined): ('read' | 'write')[] {
+  return group?.read && group.write ? ['read', 'write'] : [];
+}
+
+function formatLatency(latency: Latency | null | undefined, percentile: keyof Latency): string {
+  return latency ? formatSeconds(latency[percentile]) : NO_FIGURE;
 }
 
 function formatTail(group: GroupFigures | undefined): string {
@@ -83,18 +99,17 @@ export function serverRows({ machines }: WrittenFigures): Rows {
 }
 
 export function groupRows({ clientGroups }: WrittenFigures): Rows {
-  const rows = clientGroups.flatMap(({ name, region, zone, load, latency, checks }) => {
+  const rows = clientGroups.flatMap((group) => {
+    const { name, region, zone, load, latency, checks } = group;
     const [first = 'none', ...others] = checks.map(
       (each) => `${markCheck(each)} ${each.text.replaceAll(`clients.${name}.`, '')}`,
     );
-    const figures = [
-      load === null ? NO_FIGURE : `${formatNumber(significant(load, 3))}/s`,
-      latency ? formatSeconds(latency.p50) : NO_FIGURE,
-      latency ? formatSeconds(latency.p99) : NO_FIGURE,
-    ];
+    const rate = load === null ? NO_FIGURE : `${formatNumber(significant(load, 3))}/s`;
+    const cellsOf = (of: Latency | null) => [formatLatency(of, 'p50'), formatLatency(of, 'p99')];
     return [
-      [name, `${region}, ${zone}`, ...figures, first],
+      [name, `${region}, ${zone}`, rate, ...cellsOf(latency), first],
       ...others.map((limit) => ['', '', '', '', '', limit]),
+      ...listKinds(group).map((kind) => [`  ${kind}s`, '', '', ...cellsOf(group[kind]), '']),
     ];
   });
   return [['clients', 'place', 'load', 'median', 'p99', 'limits'], ...rows];

@@ -11,6 +11,7 @@ import { studyWarningLines } from '../../terminal/study-warnings.ts';
 import type { Style } from '../../terminal/style.ts';
 import { type Block, indented, paragraphs, titled } from '../terminal/blocks.ts';
 import { fitted } from '../terminal/text-table.ts';
+import { describeQuestion } from './question.ts';
 import { causeLines, recoveryRows } from './recovery.ts';
 import { groupRows, listBuilt, serverRows, sideBySideRows } from './tables.ts';
 import {
@@ -52,7 +53,8 @@ function topologyBlocks(topology: BuiltTopology, style: Style, isFull: boolean):
   const marked = (line: string) => (line.includes('✗') ? style.bad(line) : line);
   const recovery = recoveryRows(topology).map((row) => (isFull ? row : row.slice(0, -1)));
   return [
-    titled(name, fitted(serverRows(figures), style), style),
+    titled(name, indented(describeQuestion(figures), style), style),
+    fitted(serverRows(figures), style),
     fitted(groupRows(figures), style).map(marked),
     figures.review.length > 0 ? fitted(recovery, style).map(marked) : [],
     [

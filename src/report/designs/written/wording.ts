@@ -16,7 +16,7 @@ import { listed } from '../../drill/wording.ts';
 import { matchNotes } from '../../match.ts';
 import { availabilityRange, dollars, SPARE_NOTE } from '../cells.ts';
 import { formatResponse, restoreRateNote } from '../review.ts';
-import { listBuilt, markCheck } from './tables.ts';
+import { listBuilt, listKinds, markCheck } from './tables.ts';
 
 const OWN_BILL =
   'On your own machines, the bill leaves out traffic, the small hosts of the DCS and of ' +
@@ -89,11 +89,13 @@ export function checkLines({ checks, figures }: BuiltTopology): string[] {
 /** Returns what the tables of one topology cannot be read without. */
 export function noteSentences({ figures }: BuiltTopology): string[] {
   const { clientGroups, availability } = figures;
-  const ofGroups = clientGroups.flatMap(({ name, samples, slowdown }) => {
+  const ofGroups = clientGroups.flatMap((each) => {
+    const { name, samples, slowdown } = each;
     const group = quotedName(name);
-    const few = samples === 1 ? 'that of one request' : `the slowest of ${formatWhole(samples)}`;
+    const kinds = samples < FEWEST_SAMPLES ? [] : listKinds(each);
     return [
-      ...(samples > 0 && samples < FEWEST_SAMPLES ? [`The p99 of ${group} is ${few}.`] : []),
+      ...noteFewSamples(group, samples),
+      ...kinds.flatMap((kind) => noteFewSamples(`the ${kind}s of ${group}`, each[kind]?.samples)),
       ...(slowdown === undefined
         ? []
         : [
@@ -104,6 +106,11 @@ export function noteSentences({ figures }: BuiltTopology): string[] {
   });
   const year = availability && `Expect an availability of ${availabilityRange(availability)}.`;
   return [...ofGroups, ...(year ? [year] : [])];
+}
+
+function noteFewSamples(subject: string, samples = 0): string[] {
+  const few = samples === 1 ? 'that of one request' : `the slowest of ${formatWhole(samples)}`;
+  return samples > 0 && samples < FEWEST_SAMPLES ? [`The p99 of ${subject} is ${few}.`] : [];
 }
 
 /** Returns the conditions of the figures, each once. */

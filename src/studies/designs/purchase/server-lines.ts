@@ -14,6 +14,7 @@ import { excessesOver } from '../../hardware-search/common/margin.ts';
 import { keptMemoryBytes, wantedMemoryBytes } from '../../hardware-search/common/suitability.ts';
 import { ROOM } from '../../hardware-search/volumes.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
+import { cpuUnitOf } from '../choice/neighbours.ts';
 import type { Quote } from '../machine.ts';
 import { measureNeeds, type Needs } from './needs.ts';
 import type { Drives, PurchaseLine } from './result.ts';
@@ -81,11 +82,11 @@ export function listServerLines(
 function checkQuote({ found, stated }: Quoted, days: number): Checks {
   const { dwpd = null, hasPowerLossProtection: isProtected = null } = stated ?? {};
   const { machine, need, peaks, shortfall } = found;
-  const { cores, threadsPerCore, memoryBytes, disk } = machine;
+  const { cores, memoryBytes, disk } = machine;
   const needs = measureNeeds(found, days);
   const excesses = [shortfall, ...peaks.flatMap((each) => excessesOver(need.margin, each))];
   const suffices = (kind: string): boolean => !excesses.some((each) => each?.kind === kind);
-  const unit = threadsPerCore > 1 ? 'thread' : 'core';
+  const unit = cpuUnitOf(machine);
   return {
     CPU: { has: `${counted(cores, unit)} at ${formatPercent(needs.cpu)}`, passes: suffices('cpu') },
     memory: {

@@ -12,9 +12,10 @@ import { diskLabel } from '../../hardware-search/labels.ts';
 import type { Sample } from '../../simulator.ts';
 import type { Judgement } from '../../verdicts/judge.ts';
 import { diskDemand } from '../../verdicts/utilization.ts';
-import { machineName } from '../choice/neighbours.ts';
+import { serverMachineName } from '../choice/neighbours.ts';
+import { type LatencyKind, latencyMetric, latencyOf } from '../figures.ts';
 import { isOfGroup, type LoadRuns } from './load.ts';
-import type { GroupFigures, ServerFigures } from './result.ts';
+import type { GroupFigures, MeasuredLatency, ServerFigures } from './result.ts';
 
 export function listMachines(scenario: Scenario, { peaks }: LoadRuns): ServerFigures[] {
   // Only the longer run may contain a rare group's work.
@@ -35,7 +36,7 @@ export function listMachines(scenario: Scenario, { peaks }: LoadRuns): ServerFig
       zone,
       region: regionOf(scenario, zone),
       hardware: machine.name,
-      machine: machineName(machine),
+      machine: serverMachineName(scenario, name),
       vcpus: machine.cores,
       memoryBytes: machine.memoryBytes,
       disk: hasTablesOnDisk(scenario, server) ? diskLabel(disk) : null,
@@ -56,17 +57,8 @@ export function listClientGroups(
     const lighters = peaks.flatMap(({ lighter }) => (lighter?.slowdowns.has(name) ? lighter : []));
     const longer = lighters.map(({ sample }) => sample);
     const slowdown = Math.max(1, ...lighters.map(({ slowdowns }) => slowdowns.get(name) ?? 1));
-    const figuresIn = ({ result }: Sample) => read(result.metrics, `clients.${name}`);
-    const [worst] = [...loaded, ...longer]
-      .map(figuresIn)
-      .flatMap((each) => {
-        const [p50, p99] = [each.value('latency.p50'), each.value('latency.p99')];
-        return p50 === null || p99 === null ? [] : { p50, p99 };
-      })
-      .sort((a, b) => b.p99 - a.p99);
-    const [longest] = [...loaded, ...longer]
-      .map(figuresIn)
-      .sort((a, b) => b.amount('latency.count') - a.amount('latency.count'));
+    const measured = (kind: LatencyKind) => measureLatency([...loaded, ...longer], kind, name);
+    const all = measured('all');
     const limits = scenario.slo.filter((check) =>
       checkedMetrics(check).some(
         (each) => isOfGroup(each, name) || (clients.size === 1 && isOfAllLatency(each)),
@@ -77,12 +69,25 @@ export function listClientGroups(
       zone,
       region: regionOf(scenario, zone),
       load: Math.max(...peaks.map(({ loads }) => loads.get(name) ?? 0)) || null,
-      latency: worst ?? null,
-      samples: longest?.amount('latency.count') ?? 0,
+      latency: all && { p50: all.p50, p99: all.p99 },
+      samples: all?.samples ?? 0,
+      read: measured('read'),
+      write: measured('write'),
       ...(slowdown > NEAR_MISS && { slowdown }),
       checks: checks.filter(({ text }) => limits.some((each) => each.text === text)),
     };
   });
+}
+
+function measureLatency(
+  runs: readonly Sample[],
+  kind: LatencyKind,
+  group: string,
+): MeasuredLatency | null {
+  const latency = latencyOf(runs, kind, group);
+  const count = `${latencyMetric(kind, group)}.count`;
+  const samples = Math.max(...runs.map(({ result }) => read(result.metrics).amount(count)));
+  return latency && { ...latency, samples };
 }
 
 /** Names the groups that send a load but have no latency; null if there are none. */

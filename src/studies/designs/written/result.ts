@@ -68,6 +68,7 @@ export interface WrittenFigures
     Pick<DesignFigures, 'servers' | 'region' | 'otherRegions' | 'cloud'>,
     Pick<DesignFigures, 'cpuUtilization' | 'diskUtilization' | 'readLatency' | 'writeLatency'>,
     Pick<DesignFigures, 'responseTime' | 'isResponseGiven' | 'hasBackups' | 'monthly' | 'bill'> {
+  readonly question: ReviewQuestion;
   readonly machines: readonly ServerFigures[];
   readonly clientGroups: readonly GroupFigures[];
   /** Present if `size.hardware` left an entry open. */
@@ -76,6 +77,27 @@ export interface WrittenFigures
   readonly ownSites: readonly string[];
   /** The keys that would supply the prices which the bill lacks. */
   readonly missingPrices: readonly string[];
+}
+
+/** The facts for which a review holds, at the peak with the most transactions. */
+export interface ReviewQuestion {
+  /** Transactions per second, without jobs. */
+  readonly load: number;
+  /** The tables and indexes of the largest server. */
+  readonly dataBytes: number;
+  /** The mean number of statements for whose reply a transaction waits; null without a load. */
+  readonly statements: number | null;
+  /** The CPU time of all servers for each transaction; null if none was completed. */
+  readonly cpuSeconds: number | null;
+  readonly links: readonly Link[];
+}
+
+/** The network between two zones, or within one. */
+export interface Link {
+  readonly zones: readonly [string, string];
+  readonly regions: readonly [string, string];
+  /** The mean, in seconds. */
+  readonly roundTrip: number;
 }
 
 /** One server, with its highest utilization at any peak. */
@@ -90,6 +112,11 @@ export interface ServerFigures
   readonly hardware: string;
 }
 
+export interface MeasuredLatency extends Latency {
+  /** The number of transactions on which it rests. */
+  readonly samples: number;
+}
+
 /** One client group, at the peak where the tail of its latency is longest. */
 export interface GroupFigures {
   readonly name: string;
@@ -101,7 +128,10 @@ export interface GroupFigures {
   readonly latency: Latency | null;
   /** The number of transactions on which the latency rests. */
   readonly samples: number;
-  /** Set if those ran beside a lighter load: the whole load may multiply the latency by this. */
+  /** Its transactions that only read, and those that write; null if it completed none. */
+  readonly read: MeasuredLatency | null;
+  readonly write: MeasuredLatency | null;
+  /** Set if they ran beside a lighter load: the whole load may multiply the latency by this. */
   readonly slowdown?: number;
   /** The checks of `slo` that name this group. */
   readonly checks: readonly Judgement[];

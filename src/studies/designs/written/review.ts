@@ -33,6 +33,7 @@ import { ALLOWED_FOR, warningsByName } from '../warnings.ts';
 import { runFailures, withoutFailures } from './failures.ts';
 import { describeUnmeasured, listClientGroups, listMachines } from './figures.ts';
 import { findOverload, judgeLoad, judgeMargin, type LoadRuns, runLoad } from './load.ts';
+import { questionOf } from './question.ts';
 import type { BuiltTopology, GroupFigures, ReviewedTopology, WrittenComparison } from './result.ts';
 import { judgeSurvivors } from './survivors.ts';
 
@@ -86,7 +87,8 @@ export async function reviewAsWritten(
   const [region = '', ...otherRegions] = regionsOf(scenario);
   const isOwn = isOnOwnMachines(values) || ownSites.length === 1 + otherRegions.length;
   const slowest = await withSlowestChoice(run, simulator);
-  const baseline = await baselineOf(slowest, simulator, { seed, samplesBuffers: true });
+  const start = { samplesBuffers: true, opensConnections: true };
+  const baseline = await baselineOf(slowest, simulator, { seed, ...start });
   const load = await runLoad(baseline, simulator);
 
   const requirements = requirementsOf(scenario);
@@ -120,6 +122,7 @@ export async function reviewAsWritten(
     ...withUnmeasured(verdictOf(findOverload(load), checks), clientGroups),
     requiredSurvival: survivalIn(run),
     figures: {
+      question: questionOf(baseline, load),
       servers: machines.length,
       machines,
       clientGroups,

@@ -3,6 +3,7 @@
 import { toSeconds } from '../../../kernel/time.ts';
 import { read } from '../../../measure/reading.ts';
 import { isLatency, resolveMetric } from '../../../measure/resolve.ts';
+import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import type { ClientGroup } from '../../../scenario/workload-model.ts';
 import type { Baseline, Peak } from '../../baseline/baseline.ts';
@@ -40,7 +41,10 @@ export const FEWEST_SAMPLES = 100;
 /** The estimated CPU seconds of a longer window, and of a run beside a lighter load. */
 const MOST_WORK = { window: 2, lighter: 1.5 };
 const LONGEST_SECONDS = 600;
-/** A session connects and works off what arrived meanwhile in about this many of its latencies. */
+/**
+ * A session connects and works off what arrived meanwhile in about this many of its latencies, or
+ * of the round trips to its servers.
+ */
 const SETTLING_LATENCIES = 20;
 const LONGEST_SETTLING_SECONDS = 10;
 /** A run is repeated only if it would become this many times as long. */
@@ -63,7 +67,7 @@ export async function runPeak(
 ): Promise<PeakRuns> {
   const paces = pacesAt(baseline, peak);
   const loads = new Map(paces.map(({ group, tps }) => [group.name, tps]));
-  const settling = settlingSeconds(peak, paces);
+  const settling = settlingSeconds(baseline, peak, paces);
   const runFor = async (run: Run, seconds: number) => {
     const shortcuts = [timedWindow(run, seconds, Infinity, peak.length.tps)];
     const window = await prepareOrThrow(simulator, { run, shortcuts });
@@ -157,10 +161,17 @@ function secondsFor(paces: readonly Pace[], samples: number, work: number): numb
   return Math.min(wanted, work / sumOf(paces, (each) => each.work), LONGEST_SECONDS);
 }
 
-function settlingSeconds({ result }: Sample, paces: readonly Pace[]): number {
-  const latencies = paces.flatMap(
-    ({ group }) => read(result.metrics).value(`clients.${group.name}.latency.service.p50`) ?? [],
-  );
+function settlingSeconds(baseline: Baseline, peak: Peak, paces: readonly Pace[]): number {
+  const { network, servers } = peak.frozen.scenario;
+  const topology = topologyFrom(peak.frozen);
+  const latencies = paces.flatMap(({ group: { name, zone } }) => {
+    const used = serversOf(name, baseline, topology).flatMap((each) => servers.get(each) ?? []);
+    return [
+      read(peak.result.metrics).value(`clients.${name}.latency.service.p50`) ?? 0,
+      // The median hides a distant server that gets few of the transactions.
+      sumOf(used, (server) => roundTripSeconds(network, zone, server.zone)),
+    ];
+  });
   return Math.min(LONGEST_SETTLING_SECONDS, SETTLING_LATENCIES * Math.max(0, ...latencies));
 }
 

@@ -34,6 +34,8 @@ export interface Demands {
 export interface TransactionProfile extends Demands {
   /** Whether its script can change data, so that it counts as a write. */
   readonly writes: boolean;
+  /** The mean number of round trips between the client and the server. */
+  readonly roundTrips: number;
   /** Whether it changes a table's definition, locks a whole table or maintains one. */
   readonly isMaintenance: boolean;
   /** Whether it has an INSERT, COPY, UPDATE or DELETE, as a load that begins with TRUNCATE has. */
@@ -75,6 +77,7 @@ function profilesOf(scenario: Scenario): Map<string, TransactionProfile> {
       const spec = scenario.workload.transactions.get(name);
       profiles.set(name, {
         writes: scripts.get(name)!.writes,
+        roundTrips: scripts.get(name)!.statements,
         isMaintenance: has(parsed.get(name), isMaintenance),
         changesRows: has(parsed.get(name), changesRows),
         setsCommitLevel: spec?.kind === 'script' && /\bsynchronous_commit\b/i.test(spec.script),
