@@ -84,14 +84,13 @@ routing: {split: {writes: pg1, reads: [pg2]}}
 workload:
   pgbench: {scale: 2}
   transactions:
-    look: SELECT sum(abalance) FROM pgbench_accounts WHERE aid BETWEEN 1 AND 20000
     note: INSERT INTO pgbench_history (tid, bid, aid, delta) VALUES (1, 1, 1, 1)
   clients:
     far:
       zone: b
       count: 40
       rate: 50/s
-      run: {look: ${1 - writeShare}, note: ${writeShare}}
+      run: {select-only: ${1 - writeShare}, note: ${writeShare}}
       connect: routing.split
 variants:
   central: {set: {workload.clients.far.connect: pg1}}
