@@ -166,11 +166,10 @@ function settlingSeconds(baseline: Baseline, peak: Peak, paces: readonly Pace[])
   const topology = topologyFrom(peak.frozen);
   const latencies = paces.flatMap(({ group: { name, zone } }) => {
     const used = serversOf(name, baseline, topology).flatMap((each) => servers.get(each) ?? []);
-    return [
-      read(peak.result.metrics).value(`clients.${name}.latency.service.p50`) ?? 0,
-      // The median hides a distant server that gets few of the transactions.
-      sumOf(used, (server) => roundTripSeconds(network, zone, server.zone)),
-    ];
+    const median = read(peak.result.metrics).value(`clients.${name}.latency.service.p50`);
+    // The median hides a distant server that gets few of the transactions.
+    const roundTrips = sumOf(used, (server) => roundTripSeconds(network, zone, server.zone));
+    return median === null ? roundTrips : [median, roundTrips];
   });
   return Math.min(LONGEST_SETTLING_SECONDS, SETTLING_LATENCIES * Math.max(0, ...latencies));
 }
