@@ -47,6 +47,25 @@ test.each(SEEDS)('a setting that the model ignores changes no estimate (seed %i)
   );
 });
 
+const LONG_TIMEOUTS = [
+  ['idle_in_transaction_session_timeout', '10min'],
+  ['statement_timeout', '30s'],
+  ['lock_timeout', '5s'],
+  ['idle_session_timeout', '1h'],
+];
+
+test.each(SEEDS)('a timeout that never fires changes no machine (seed %i)', async (seed) => {
+  const draw = drawerOf(seed);
+  const question = { ...drawLoad(draw), designs: [draw('rds', 'aurora', 'single')] };
+  const [name, value] = draw(...LONG_TIMEOUTS);
+  const hardwareFor = async (postgresql) => {
+    const [{ figures }] = (await estimate({ ...question, ...(postgresql && { postgresql }) }))
+      .designs;
+    return [figures.machine, figures.disk, figures.monthly, figures.cpuUtilization];
+  };
+  expect(await hardwareFor({ [name]: value })).toEqual(await hardwareFor());
+});
+
 test.each(SEEDS)('an added site never removes an answer (seed %i)', async (seed) => {
   const draw = drawerOf(seed);
   const question = {

@@ -37,7 +37,7 @@ import {
 } from '../verdicts/judge.ts';
 import { bottleneck, utilizations } from '../verdicts/utilization.ts';
 import type { Basis } from './basis/basis.ts';
-import { mustSurvive, withSurvivors } from './choice/after-loss.ts';
+import { withPeakAfterLoss, withSurvivors } from './choice/after-loss.ts';
 import type { Priced } from './choice/appraisal.ts';
 import { daysOfSpace } from './choice/cautions.ts';
 import { cheapestOffer, diskOf } from './choice/choose.ts';
@@ -133,12 +133,7 @@ function reviewIn(examined: Examined): DesignReviewRow[] {
 function judgeRecovery(requirement: Requirement, examined: Examined): Judgement {
   const judged = examined.failures.judge(requirement);
   if (requirement.needs !== 'survival' || !judged.holds) return judged;
-  const row = reviewIn(examined).find(
-    ({ loss, afterwards }) => mustSurvive(examined.chosen.scenario, loss) && afterwards?.miss,
-  );
-  if (row === undefined) return judged;
-  const reason = `what a lost ${row.loss} leaves cannot carry the peak: ${row.afterwards?.miss}`;
-  return { ...judged, holds: false, left: null, reason, brokenBy: [row.failure] };
+  return withPeakAfterLoss(judged, examined.chosen.scenario, reviewIn(examined));
 }
 
 function slowPeakOf({ chosen, confirmed }: Examined, basis: Basis): Pick<DesignFigures, 'slowP99'> {

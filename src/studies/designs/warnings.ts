@@ -7,9 +7,9 @@ import { pathOfOption } from '../../scenario/document/overrides.ts';
 import { listed } from '../../scenario/problem.ts';
 import { partialCycleWarnings } from '../baseline/confirmation.ts';
 import { eventWarnings } from '../hardware-search/common/deciding-events.ts';
-import { UNTESTED_JOBS } from '../hardware-search/common/jobs.ts';
+import { untestedJobWarnings } from '../hardware-search/common/every-job.ts';
 import { ignoredOpenEntry } from '../hardware-search/open/entry.ts';
-import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
+import { noiseWarnings } from '../verdicts/seeds.ts';
 import type { Basis } from './basis/basis.ts';
 import { orderOf } from './choice/appraisal.ts';
 import { purchaseNotes, thinMargin } from './choice/cautions.ts';
@@ -48,6 +48,7 @@ export function warningsOn(examined: Examined, basis: Basis): Warning[] {
     ),
     ...failures.warnings,
     ...(confirmed ? eventsOf(confirmed, basis) : []),
+    ...(confirmed ? closeCallsOf(confirmed) : []),
     ...(thin ? [{ code: 'thin-margin', cpu: chosen.busiest.cpu, text: thin } as const] : []),
     ...notes.map((text): Warning => ({ code: 'assumed-value', text })),
     ...partialCycleWarnings(confirmed?.cycles ?? []),
@@ -104,14 +105,23 @@ function overrideWarnings({ chosen, failures }: Examined, basis: Basis): Warning
   ];
 }
 
+/** Names the close limits of the chosen machine, and those that have failed a cheaper one. */
+function closeCallsOf(chosen: Confirmed): Warning[] {
+  const losers = chosen.trials.filter(
+    ({ missed, corrected }) => missed.length > 0 && corrected.monthly < chosen.corrected.monthly,
+  );
+  return [chosen, ...losers].flatMap(({ expected, close }) =>
+    noiseWarnings(offerName(expected), close),
+  );
+}
+
 /** Names the events that have failed the chosen machine or a cheaper one, and the untested ones. */
-function eventsOf(chosen: Confirmed, { run, wholeLoad }: Basis): Warning[] {
+function eventsOf(chosen: Confirmed, { everyJob }: Basis): Warning[] {
   const loser = [...chosen.trials, chosen].findLast(
     ({ events, corrected }) => events.length > 0 && corrected.monthly <= chosen.corrected.monthly,
   );
-  const isUntested = wholeLoad === null && hasScheduledEvents(run.scenario);
   return [
     ...(loser ? eventWarnings(offerName(loser.expected), loser.events) : []),
-    ...warnIf(isUntested, { code: 'unconfirmed' }, UNTESTED_JOBS),
+    ...untestedJobWarnings(everyJob),
   ];
 }

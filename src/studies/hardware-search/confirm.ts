@@ -9,9 +9,16 @@ import { CONFIRMATION_WORK, coverageOf, steadyRun } from '../baseline/confirmati
 import { prepare } from '../experiments/executor.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { CannotStudy, type Derived, type Sample } from '../simulator.ts';
-import type { Judgement } from '../verdicts/judge.ts';
 import { acrossSeeds, isLeftOpen, missedOf, undecidedOf } from '../verdicts/judge.ts';
-import { isWithinNoise, marginOf, otherSeeds, worstShortfall } from '../verdicts/noise.ts';
+import { isWithinNoise, otherSeeds } from '../verdicts/noise.ts';
+import {
+  byCheck,
+  type Checks,
+  isClose,
+  missedByMost,
+  type Series,
+  withSeeds,
+} from '../verdicts/seeds.ts';
 import { judgeAvailability } from './availability.ts';
 import { type Candidate, decide, fail } from './candidate.ts';
 import {
@@ -23,7 +30,6 @@ import {
 } from './checks.ts';
 import { eventsBehind } from './common/deciding-events.ts';
 import { jobsText, runWithJobs, wholeLoadOf } from './common/jobs.ts';
-import { NEAR_MISS } from './common/margin.ts';
 import { hasNoticeableUsage } from './costs.ts';
 import type { Evaluator } from './evaluator.ts';
 import { isSteady } from './implied.ts';
@@ -32,17 +38,6 @@ import { deriveChoice, type Plan } from './plan.ts';
 /** A cycle may cost this many screening runs, or `LEAST_WORK` CPU seconds if that is more. */
 const CYCLE_FACTOR = 2;
 const LEAST_WORK = 0.5;
-/** A check within these shares of its limit gets a second seed, and a third. */
-const CLOSE = 0.2;
-const VERY_CLOSE = 0.05;
-
-type Checks = readonly Judgement[];
-
-/** The results of the same runs, with one list of checks for each seed. */
-interface Series {
-  readonly seeds: readonly number[];
-  readonly checks: readonly Checks[];
-}
 
 /** Gives the undecided ones of `candidates` their remaining runs, and decides about each. */
 export async function confirm(
@@ -172,55 +167,6 @@ function needsWhole(plan: Plan, candidate: Candidate, series: Map<Candidate, Ser
     isClose(plan, checks) ||
     plan.slo.some((check) => isSteady(check) && !checks.some(({ text }) => text === check.text))
   );
-}
-
-/** Whether a stated check is so near its limit, on either side, that the seed may decide it. */
-function isClose({ slo }: Plan, checks: Checks, within = CLOSE): boolean {
-  return checks.some((check) => {
-    const margin = marginOf(check);
-    const isStated = slo.some(({ text }) => text === check.text);
-    return isStated && margin !== null && Math.abs(margin) < within;
-  });
-}
-
-/**
- * Adds to the checks of one seed those of the remaining seeds if one is close. Runs with faults are
- * always repeated, because the moment at which a fault strikes decides their outcome.
- */
-async function withSeeds(
-  plan: Plan,
-  firstSeed: number,
-  first: Checks,
-  repeat: (seed: number) => Promise<Checks>,
-  hasFaults = false,
-): Promise<Series> {
-  const [seeds, checks] = [[firstSeed], [first]];
-  const others = [plan.seed, ...otherSeeds(plan.seed)].filter((seed) => seed !== seeds[0]);
-  for (const seed of worstShortfall(missedOf(checks[0]!)) > NEAR_MISS ? [] : others) {
-    const isOpen =
-      seeds.length === 1
-        ? hasFaults || isClose(plan, checks[0]!) || missedOf(checks[0]!).length > 0
-        : isClose(plan, checks.flat(), VERY_CLOSE) ||
-          byCheck({ seeds, checks }).some(isWithinNoise);
-    if (!isOpen) break;
-    checks.push(await repeat(seed));
-    seeds.push(seed);
-  }
-  return { seeds, checks };
-}
-
-/** Returns the results of each check in all runs of a series. A violation is only in some. */
-function byCheck({ checks }: Series): Judgement[][] {
-  const texts = new Set(checks.flat().map(({ text }) => text));
-  return [...texts].map((text) => checks.flat().filter((each) => each.text === text));
-}
-
-/** Returns the checks that miss with most seeds, and the invariants that any seed violates. */
-function missedByMost(series: Series): Judgement[] {
-  return byCheck(series).flatMap((results) => {
-    const missed = missedOf(results);
-    return 2 * missed.length > results.length ? missed.slice(0, 1) : [];
-  });
 }
 
 function conclude(

@@ -5,11 +5,13 @@
 import { formatRoughSeconds } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { quotedName } from '../../measure/names.ts';
+import { valueAt } from '../../scenario/document/document.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import { groupVaries, offersLoad } from '../../scenario/offered-load.ts';
+import { groupVaries, offersLoad, periodOf } from '../../scenario/offered-load.ts';
 import { listed } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
+import { DAY } from '../../workload/load-curve.ts';
 import { changesOf } from '../baseline/load.ts';
 import {
   freezePhase,
@@ -21,6 +23,7 @@ import {
   phasesOf,
 } from '../baseline/load-profile.ts';
 import type { RareEvent, Shortcut } from '../experiments/experiment.ts';
+import type { Changes } from '../simulator.ts';
 
 const NAME = 'held peak';
 
@@ -29,12 +32,16 @@ export function heldPeak(whole: Run, phase: Phase): Shortcut {
   const varies = [...workload.clients.values()].some(
     (group) => !isJob(group) && groupVaries(group, warmup, duration),
   );
+  // Nothing in a held peak follows the clock, so loading it would warn of an unused key.
+  const hasClock =
+    valueAt(whole.values, ['workload', 'time_of_day']) !== undefined &&
+    periodOf(whole.scenario) === DAY;
   const held =
     `the load fails if the peak at ${formatRoughSeconds(toSeconds(phase.at))} lasts. ` +
     '`pgherd run` also counts the quieter times, and may pass';
   return {
     name: NAME,
-    changes: freezePhase(whole, phase),
+    changes: { ...freezePhase(whole, phase), ...(hasClock && { 'workload.time_of_day': null }) },
     beginsWithEvent: ({ scenario }) => jobsOf(scenario).length > 0,
     rareEventIn: ({ run }) => jobEvent(run, whole.scenario, phase),
     strictnessOf: () => (varies ? held : null),
@@ -82,12 +89,17 @@ function jobEvent(short: Run, whole: Scenario, phase: Phase): RareEvent | null {
     (sum, each) => sum + toSeconds(each.to - each.from) * nominalRate(whole, each),
     0,
   );
-  const changes = changesOf(short, (group) =>
-    jobs.includes(group) ? { count: IDLE, ...(group.job && { at: null }) } : {},
-  );
   return {
     share: Math.min(1, (Math.max(...repeats) * requests) / allRequests),
     text: namesOf(jobs),
-    without: { name: NAME, changes },
+    without: { name: NAME, changes: withoutJobs(short) },
   };
+}
+
+/** Returns the changes that keep the jobs of a run from starting; none if no job starts in it. */
+export function withoutJobs(run: Run): Changes {
+  const jobs = jobsOf(run.scenario);
+  return changesOf(run, (group) =>
+    jobs.includes(group) ? { count: IDLE, ...(group.job && { at: null }) } : {},
+  );
 }

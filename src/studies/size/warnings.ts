@@ -28,6 +28,7 @@ import { type Advice, conditionsText, MOST_MARGIN_RUNS } from '../hardware-searc
 import { MOST_CONFIRMATIONS } from '../hardware-search/search.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { isLeftOpen, undecidedOf } from '../verdicts/judge.ts';
+import { noiseWarnings } from '../verdicts/seeds.ts';
 import type { SizedCandidate, Winner } from './result.ts';
 import { COMMIT_LEVELS } from './space.ts';
 
@@ -133,14 +134,7 @@ export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warn
   const ranged = growingByRange(plan.current);
   const later = formatBytes(dataBytes + days * bytesPerDay);
   return [
-    ...(winner.confirmation?.withinNoise ?? []).map((results): Warning => {
-      const { text: check } = results[0]!;
-      const held = results.filter(({ holds }) => holds).length;
-      const text =
-        `the margin of ${winner.label} on ${check} is within the noise: it passes with ${held} ` +
-        `of ${results.length} seeds, and another seed may miss it`;
-      return { code: 'within-noise', check, text };
-    }),
+    ...noiseWarnings(winner.label, winner.confirmation?.withinNoise ?? []),
     ...warnIf(
       !advice.candidate,
       { code: 'thin-margin', cpu: winner.load!.cpu },

@@ -38,14 +38,27 @@ export function recoveryRows({ figures, requiredSurvival }: BuiltTopology): Rows
   return [HEADER, ...rows, ...others];
 }
 
-/** Says why the loss of a primary needs a person, once for each cause. */
+/** Says why the loss of a primary needs a person, once for each cause, and what is left. */
 export function causeLines({ figures, requiredSurvival }: BuiltTopology): string[] {
   const all = listPlaces(figures, requiredSurvival);
   const causes = new Set(all.flatMap(({ cause }) => cause ?? []));
-  return [...causes].map((cause) => {
+  const explained = [...causes].map((cause) => {
     const losses = all.filter((row) => row.cause === cause);
     const when = losses[0]?.loss === 'mistake' ? 'After' : 'If';
     return `${when} ${losses.map((row) => nameLoss(row, figures)).join(', or ')}: ${cause}`;
+  });
+  return [...explained, ...peakLines(all, figures)];
+}
+
+/** Says after which loss the remaining servers no longer carry the peak, once for each reason. */
+function peakLines(all: readonly PartLoss[], figures: WrittenFigures): string[] {
+  // A miss that the topology has without any loss is stated elsewhere.
+  const rows = all.filter(({ afterwards }) => afterwards?.basis === 'calculated');
+  const byMiss = Map.groupBy(rows, ({ afterwards }) => afterwards?.miss ?? null);
+  return [...byMiss].flatMap(([miss, losses]) => {
+    if (miss === null) return [];
+    const events = losses.map((row) => nameLoss(row, figures)).join(', or ');
+    return `If ${events}, the remaining servers cannot carry the peak: ${miss}.`;
   });
 }
 

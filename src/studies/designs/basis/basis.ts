@@ -11,6 +11,7 @@ import type { Run } from '../../../scenario/variants.ts';
 import type { Baseline } from '../../baseline/baseline.ts';
 import type { Distribution } from '../../baseline/distribution.ts';
 import type { Demand } from '../../estimate/demand.ts';
+import type { EveryJob } from '../../hardware-search/common/every-job.ts';
 import type { Current } from '../../hardware-search/current.ts';
 import {
   comparisonsOf,
@@ -56,8 +57,8 @@ export interface Basis {
   readonly wasClosed: boolean;
   /** The jobs, whose usage the bill leaves out. */
   readonly jobs: readonly string[];
-  /** The share of its load at which the whole scenario runs for those jobs; null if it does not. */
-  readonly wholeLoad: number | null;
+  /** The times at which the whole scenario runs for those jobs. */
+  readonly everyJob: Omit<EveryJob, 'baseline'>;
   /** Returns how a sharded design divides the tables, if that is known or can be guessed. */
   distribution(): (Distribution & { readonly isGuess?: boolean }) | undefined;
   /** Returns the demands behind a coordinator. `shard` gives a run that topology. */

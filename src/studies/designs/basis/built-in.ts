@@ -1,7 +1,11 @@
 /** The basis of a comparison on a built-in workload, which needs no run. */
 
 import { mapAt, type Values } from '../../../components/wiring/values.ts';
+import { sessionsOf } from '../../../components/workloads/sessions.ts';
+import { cpuSecondsOf } from '../../../components/workloads/weight.ts';
+import { toSeconds } from '../../../kernel/time.ts';
 import { isMap } from '../../../scenario/expand/expansion.ts';
+import { firstPrimaryServer } from '../../../scenario/resolve/servers.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { isModelledSetting } from '../../../sql/script/ignored-settings.ts';
 import type { Baseline } from '../../baseline/baseline.ts';
@@ -31,6 +35,21 @@ import {
 
 /** The keys that change no demand of a built-in workload. */
 const FREE_KEYS = ['slo', 'drill', 'backup', 'commitment', 'prices', 'size', 'seed', 'network'];
+/** The settings that cost nothing until a wait has lasted that long. */
+const TIMEOUTS = [
+  'statement_timeout',
+  'transaction_timeout',
+  'lock_timeout',
+  'deadlock_timeout',
+  'idle_in_transaction_session_timeout',
+  'idle_session_timeout',
+  'authentication_timeout',
+  'tcp_user_timeout',
+  'tcp_keepalives_idle',
+  'tcp_keepalives_interval',
+] as const;
+/** No wait on a server with the margin lasts this long, and this many times as long as is usual. */
+const LONG_TIMEOUT = { seconds: 1, factor: 100 };
 /** A window of a built-in workload has this many transactions, or this many page accesses. */
 const WINDOW = { transactions: 2000, fewest: 300, pageAccesses: 150_000 };
 const SECONDS_PER_DAY = 86_400;
@@ -38,10 +57,29 @@ const SECONDS_PER_DAY = 86_400;
 /** Whether a run is the application's scenario, with no change that invalidates its profile. */
 export function hasShippedProfile(run: Run, application: Application): boolean {
   const settings = Object.entries(mapAt(copyOf(run), 'postgresql'));
-  const modelled = settings.filter(([name]) => isModelledSetting(name.toLowerCase()));
+  const idle = idleTimeoutsOf(run, application);
+  const modelled = settings.filter(
+    ([name]) => isModelledSetting(name.toLowerCase()) && !(name in idle),
+  );
   const values = { ...run.values, postgresql: Object.fromEntries(modelled) };
   const changed = Object.keys(changesTo({ ...run, values }, applicationScenario(application)));
   return changed.every((key) => key === 'assumptions' || FREE_KEYS.includes(key));
+}
+
+/** Returns the timeouts of `postgresql` that are off, or too long to fire without a failure. */
+function idleTimeoutsOf(run: Run, application: Application): Values {
+  const { settings } = firstPrimaryServer(run.scenario.servers);
+  const cannotFire = (name: (typeof TIMEOUTS)[number]): boolean => {
+    const usual =
+      name === 'idle_session_timeout'
+        ? sessionsOf(application) / application.load
+        : cpuSecondsOf(application);
+    const seconds = toSeconds(settings[name]);
+    return seconds === 0 || seconds >= Math.max(LONG_TIMEOUT.seconds, LONG_TIMEOUT.factor * usual);
+  };
+  const idle: readonly string[] = TIMEOUTS.filter(cannotFire);
+  const given = Object.entries(mapAt(copyOf(run), 'postgresql'));
+  return Object.fromEntries(given.filter(([name]) => idle.includes(name.toLowerCase())));
 }
 
 export function builtInBasis(
@@ -80,7 +118,7 @@ export function builtInBasis(
     demands,
     wasClosed: false,
     jobs: [],
-    wholeLoad: null,
+    everyJob: { clocks: [], open: [] },
     distribution: () => ({ distribute: distributionOf(application), drops: [], isGuess: false }),
     shardedDemands: async () => demandsOf(true),
     windows: once(async () => {
@@ -107,8 +145,11 @@ export function builtInRequirements(run: Run, peak: Demand): ReturnType<typeof r
 }
 
 /** The outline depends neither on the load nor on the data, so that questions can share it. */
-function builtInOutline({ values }: Run, { region }: Application): Values {
-  const usual = applicationScenario({ ...DEFAULT_APPLICATION, region });
+function builtInOutline(run: Run, application: Application): Values {
+  const { values } = run;
+  const usual = applicationScenario({ ...DEFAULT_APPLICATION, region: application.region });
+  // A failure may still reach these timeouts.
+  Object.assign(mapAt(usual, 'postgresql'), idleTimeoutsOf(run, application));
   const free = Object.entries(values).filter(([key]) => FREE_KEYS.includes(key));
   const assumptions = [values['assumptions']].flat().filter((each) => {
     return isMap(each) && each['code'] === 'region';

@@ -12,7 +12,7 @@ import { atLoad } from '../../estimate/demand.ts';
 import { topologyFrom } from '../../estimate/topology.ts';
 import { readingOf } from '../../experiments/executor.ts';
 import { DEMAND } from '../../experiments/instruments/demand.ts';
-import { wholeLoadOf } from '../../hardware-search/common/jobs.ts';
+import { withEveryJob } from '../../hardware-search/common/every-job.ts';
 import { currentOf } from '../../hardware-search/current.ts';
 import { grownDemand, grownRunWithRoom, grownTables } from '../../hardware-search/grown-data.ts';
 import { expectedTps } from '../../shortcuts/window.ts';
@@ -29,10 +29,13 @@ export async function measuredBasis(
   { application, load, meanLoad, seed, server }: BasisOptions,
 ): Promise<Basis> {
   const asWritten = await baselineOf(given, simulator, { seed });
-  const baseline = await withArrivals(asWritten, simulator, load);
+  const atOwnTime = await withArrivals(asWritten, simulator, load);
+  const { baseline, ...everyJob } = await withEveryJob(atOwnTime, simulator, async (moved) =>
+    withArrivals(await baselineOf(moved, simulator, { seed }), simulator),
+  );
   const { run, peaks } = baseline;
   const peakLoad = expectedTps(peaks[0]!.frozen);
-  const mean = await meanLoadOf(baseline, simulator, meanLoad && meanLoad / peakLoad);
+  const mean = await meanLoadOf(atOwnTime, simulator, meanLoad && meanLoad / peakLoad);
   const own = currentOf(baseline);
   const { shards } = topologyFrom(run);
   const current = {
@@ -81,7 +84,7 @@ export async function measuredBasis(
     wasClosed: asWritten.peaks.some(({ frozen }) => hasClosedLoop(frozen.scenario)),
     jobs: mean.jobs,
     lacksDailyMean: meanLoad === undefined && !spansDay(baseline.run.scenario),
-    wholeLoad: wholeLoadOf(baseline),
+    everyJob,
     distribution: () =>
       application
         ? { distribute: distributionOf(application), drops: [], isGuess: false }

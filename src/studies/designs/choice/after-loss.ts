@@ -5,20 +5,28 @@
 
 import { judgeFigures } from '../../../run/judge/judge.ts';
 import type { Scenario } from '../../../scenario/model.ts';
-import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
-import { type Estimate, estimate, resourcesOf, shareOfLimit } from '../../estimate/estimate.ts';
+import { latencyMisses, type Shortfall, stateTexts } from '../../estimate/checks.ts';
+import {
+  type Estimate,
+  type EstimatedResource,
+  estimate,
+  resourcesOf,
+  shareOfLimit,
+} from '../../estimate/estimate.ts';
 import type { Situation } from '../../estimate/server.ts';
 import type { Member, Topology } from '../../estimate/topology.ts';
 import { lacksZones } from '../../failover/region-loss.ts';
 import type { ReviewedLoss, ReviewRow } from '../../failover/review-row.ts';
+import type { Judgement } from '../../verdicts/judge.ts';
 import { listCovered } from '../../verdicts/survival.ts';
 import type { DesignReviewRow } from '../result.ts';
-import { type Appraisal, missesIn, type Need, worstOf } from './appraisal.ts';
+import { missesIn, type Need, worstOf } from './appraisal.ts';
 import { expectedReview } from './expected-review.ts';
 import {
   isReader,
   type Loss,
   lostProtections,
+  scenarioAfter,
   servingKey,
   topologyAfter,
 } from './surviving-state.ts';
@@ -37,6 +45,17 @@ export interface SimulatedState {
 export interface Aftermath {
   readonly saturation: Shortfall | null;
   readonly slowness: Shortfall | null;
+}
+
+/** The limits on a surviving state, and what runs have shown about its estimate. */
+export interface Limits
+  extends Pick<Need, 'checks' | 'defaultLimit' | 'latencyFactors' | 'factorsAfterLoss'> {
+  /** By resource, the estimated share of its limit at which a run has carried the peak. */
+  readonly provenShares?: ReadonlyMap<string, number>;
+  /** Set if some clients have no rate. */
+  readonly isClosed?: boolean;
+  /** Names a saturated resource of the estimate for the user; by default it stays unnamed. */
+  nameOf?(resource: string): string;
 }
 
 const EVENTS: Readonly<Record<ReviewedLoss, string>> = {
@@ -88,7 +107,7 @@ export function judgeLosses(need: Need, peaks: readonly Estimate[]): Aftermath {
 }
 
 function judgeState(
-  need: Need,
+  need: Limits,
   after: Situation,
   healthy: Situation,
 ): Aftermath & { found: Estimate; key: string; p99: number } {
@@ -100,12 +119,17 @@ function judgeState(
   // Unless it takes over reads, a new primary has no more work than the old one had.
   const hasMoreWork = countReaders(after) < countReaders(healthy);
   const resources = [...found.resources, ...(hasMoreWork ? resourcesAtLimit(after) : [])];
-  const texts = stateTexts('a remaining server', 'saturated');
+  const textsOf = ({ name }: EstimatedResource) =>
+    stateTexts(need.nameOf?.(name) ?? 'a remaining server', 'saturated');
   const full = resources
-    .map((each) => ({ kind: each.kind, factor: shareOfLimit(each), ...texts }))
-    .filter(({ factor }) => factor > 1);
+    .filter((each) => shareOfLimit(each) > Math.max(1, need.provenShares?.get(each.name) ?? 0))
+    .map((each) => ({ kind: each.kind, factor: shareOfLimit(each), ...textsOf(each) }));
 
-  const slow = missesIn({ ...need, checks: statedChecks(need), latencyFactors }, found);
+  const checks = statedChecks(need);
+  // A closed loop always occupies its sessions, and no arrival queues for one.
+  const slow = need.isClosed
+    ? latencyMisses(checks, found, latencyFactors)
+    : missesIn({ checks, latencyFactors }, found);
   const p99 = (found.latency.all?.p99 ?? 0) * (latencyFactors.get('latency.p99') ?? 1);
   return { found, key, p99, saturation: worstOf(full), slowness: worstOf(slow) };
 }
@@ -116,17 +140,21 @@ function resourcesAtLimit({ demand, topology, scenario, correction }: Situation)
   return servers.flatMap((each) => (each.member.isCoordinator ? [] : resourcesOf(scenario, each)));
 }
 
-/** Adds to a row of the review how the remaining servers serve the peaks. */
+/**
+ * Adds to a row of the review how the remaining servers serve the peaks. Without an `exact` loss,
+ * the row stands for the worst of its kind.
+ */
 export function withSurvivors(
   row: ReviewRow,
-  { need, peaks }: Appraisal,
+  { need, peaks }: { need: Limits; peaks: readonly Estimate[] },
   simulated: readonly SimulatedState[] = [],
+  exact?: Loss,
 ): DesignReviewRow {
   if (row.method === 'none')
     return { ...row, carriesPeak: null, cpuUtilization: null, afterwards: null };
 
   const states = peaks.map(({ situation }) =>
-    judgeState(need, situationAfter(row, situation), situation),
+    judgeState(need, exact ? leftBy(exact, situation) : situationAfter(row, situation), situation),
   );
   const saturation = worstOf(states.flatMap((each) => each.saturation ?? []));
   // The estimate knows no stalls, and a loss cures nothing that the healthy run has shown.
@@ -156,9 +184,21 @@ export function withSurvivors(
       isSaturated: saturation !== null,
       p99: latency,
       ...(isSlow && { isSlow }),
-      lacks: lostProtections(row, peaks[0]!.situation),
+      lacks: lostProtections(exact ?? row, peaks[0]!.situation),
     },
   };
+}
+
+/** Fails a requirement to survive, if what one of its losses leaves cannot carry the peak. */
+export function withPeakAfterLoss(
+  survival: Judgement,
+  scenario: Scenario,
+  rows: readonly DesignReviewRow[],
+): Judgement {
+  const row = rows.find(({ loss, afterwards }) => mustSurvive(scenario, loss) && afterwards?.miss);
+  if (!survival.holds || row === undefined) return survival;
+  const reason = `what a lost ${row.loss} leaves cannot carry the peak: ${row.afterwards?.miss}`;
+  return { ...survival, holds: false, left: null, reason, brokenBy: [row.failure] };
 }
 
 /** Leaves out the default latency limit, which sizes a machine but rejects no surviving state. */
@@ -174,8 +214,13 @@ export function situationAfter(loss: Loss, situation: Situation): Situation {
   const isOfAll = loss.loss === 'zone' && lacksZones(situation.scenario);
   const own: Loss = isOfAll ? { ...loss, loss: 'region' } : loss;
   return [own, ...lossesOf(own.loss, situation.topology)]
-    .map((each) => ({ ...situation, topology: topologyAfter(each, situation) }))
+    .map((each) => leftBy(each, situation))
     .reduce((a, b) => (countReaders(b) < countReaders(a) ? b : a));
+}
+
+function leftBy(loss: Loss, situation: Situation): Situation {
+  const scenario = scenarioAfter(loss, situation.scenario);
+  return { ...situation, scenario, topology: topologyAfter(loss, situation) };
 }
 
 /** Returns the losses of one kind that may take different readers away. */

@@ -210,7 +210,10 @@ function excessesIn({ margin, current, outline, isRelaxed }: Need, found: Estima
 }
 
 /** Returns the limits on latency that an estimate misses. */
-export function missesIn({ checks, latencyFactors }: Need, found: Estimate): Shortfall[] {
+export function missesIn(
+  { checks, latencyFactors }: Pick<Need, 'checks' | 'latencyFactors'>,
+  found: Estimate,
+): Shortfall[] {
   const missed = latencyMisses(checks, found, latencyFactors);
   // By Little's law, slow transactions occupy all sessions, and arrivals then queue for one.
   const { demand } = found.situation;

@@ -11,6 +11,7 @@ import {
 import { read } from '../../../measure/reading.ts';
 import { listed } from '../../../scenario/problem.ts';
 import { sumOf } from '../../estimate/demand.ts';
+import { thinMarginText } from '../../hardware-search/common/margin.ts';
 import { keptMemoryBytes, leastMemoryBytes } from '../../hardware-search/common/suitability.ts';
 import { diskLabel } from '../../hardware-search/labels.ts';
 import { GROWTH_DAYS } from '../../hardware-search/offers.ts';
@@ -97,7 +98,7 @@ export function cautionsOf(
 export function thinMargin({ shortfall, busiest }: Priced, trial: Trial | null): string | null {
   const isOverloaded = trial ? trial.overload : (busiest.resources[0]?.capacityShare ?? 0) >= 1;
   if (shortfall === null || shortfall.kind === 'latency' || isOverloaded) return null;
-  return `the hardware lacks the margin, so a real server may not keep up: ${shortfall.text}`;
+  return thinMarginText(shortfall.text);
 }
 
 /** Returns the cautions on a run that changed neither the estimate's machine nor its bill. */

@@ -6,7 +6,8 @@ import type { Run } from '../../../scenario/variants.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import { deriveOrThrow, samplesOf } from '../../experiments/executor.ts';
 import { eventsBehind } from '../../hardware-search/common/deciding-events.ts';
-import { runWithJobs } from '../../hardware-search/common/jobs.ts';
+import { runEveryJob } from '../../hardware-search/common/every-job.ts';
+import { findSaturation } from '../../hardware-search/common/jobs.ts';
 import {
   type Machines,
   type Standing,
@@ -21,8 +22,9 @@ import type { Sample, Simulator } from '../../simulator.ts';
 import type { Judgement } from '../../verdicts/judge.ts';
 import { judge, missedOf } from '../../verdicts/judge.ts';
 import { unsustained } from '../../verdicts/overload.ts';
+import { type Checks, typicalRuns } from '../../verdicts/seeds.ts';
 import type { Basis } from '../basis/basis.ts';
-import { requiredLosses, withSurvivors } from './after-loss.ts';
+import { requiredLosses, statedChecks, withSurvivors } from './after-loss.ts';
 import type { Appraisal, Need, Priced } from './appraisal.ts';
 import { appraise, orderOf, priced } from './appraisal.ts';
 import { cheapestOffer, chooseOffer, offersFor, priceOf } from './choose.ts';
@@ -47,6 +49,8 @@ export interface Trial {
   readonly overload: string | null;
   /** The stated checks that it has missed. */
   readonly missed: readonly Judgement[];
+  /** The results by seed of each stated check that is close to its limit. */
+  readonly close: readonly Checks[];
   /** The checks that hold at the peaks, but not in the whole scenario. */
   readonly unmetWithJobs?: readonly Judgement[];
   /** The run of the slowest state that it must survive, if it has had one. */
@@ -169,26 +173,31 @@ function lenient(need: Need): Need {
 /** Adds the outcome in the steady state to a trial whose windows have passed. */
 async function withWriteBack(trial: Trial, basis: Basis, simulator: Simulator): Promise<Trial> {
   if (trial.overload !== null || trial.missed.length > 0) return trial;
-  const cycles = await cyclesAfter(trial.windows, simulator, basis.seed);
-  if (cycles.length === 0) return trial;
+  const { seed } = basis;
+  const first = await cyclesAfter(trial.windows, simulator, seed);
+  if (first.length === 0) return trial;
 
+  const slo = statedChecks(basis);
+  const { samples: cycles, close } = await typicalRuns({ slo, seed }, first, simulator);
   const peaks = [...trial.windows, ...cycles];
-  const stated = basis.checks.filter(({ text }) => text !== basis.defaultLimit);
-  const missed = missedOf(stated.map((check) => judge(requirementOf(check), { peaks })));
-  if (missed.length === 0) return { ...trial, cycles };
-  return { ...trial, cycles, missed, isStalled: true, events: eventsBehind(cycles) };
+  const missed = missedOf(slo.map((check) => judge(requirementOf(check), { peaks })));
+  const steady = { ...trial, cycles, close: [...trial.close, ...close] };
+  if (missed.length === 0) return steady;
+  return { ...steady, missed, isStalled: true, events: eventsBehind(cycles) };
 }
 
 /** Adds the outcome of the whole scenario to a trial that has passed at its peaks. */
 async function withJobs(trial: Trial, basis: Basis, simulator: Simulator): Promise<Trial> {
-  if (basis.wholeLoad === null) return trial;
-  const { run } = await builtOn(trial.expected, basis.run, basis, simulator);
-  const { unmet, dropped, events } = await runWithJobs(
+  const { everyJob, seed } = basis;
+  if (everyJob.open.length === 0 && everyJob.clocks.every(({ load }) => load === null))
+    return trial;
+  const place = async (run: Run) => (await builtOn(trial.expected, run, basis, simulator)).run;
+  const { unmet, dropped, events } = await runEveryJob(
+    everyJob,
     simulator,
-    run,
-    basis.wholeLoad,
-    basis.seed,
+    seed,
     trial.windows,
+    place,
   );
   const missed = missedOf(unmet).filter(
     ({ text }) => !basis.isMachineNamed || text !== basis.defaultLimit,
@@ -274,7 +283,10 @@ async function runsOn(on: Priced, templates: readonly Run[], basis: Basis, simul
 async function tryOut(expected: Priced, basis: Basis, simulator: Simulator): Promise<Trial> {
   const { peaks } = await basis.windows();
   const templates = peaks.map(({ run }) => run);
-  const { samples: windows, notes } = await runsOn(expected, templates, basis, simulator);
+  const { samples, notes } = await runsOn(expected, templates, basis, simulator);
+  const { seed } = basis;
+  const slo = statedChecks(basis);
+  const { samples: windows, close } = await typicalRuns({ slo, seed }, samples, simulator);
   const stated = basis.checks.map((check) => judge(requirementOf(check), { peaks: windows }));
   // An implied limit on errors is a total over the window.
   const implied = peaks.flatMap(({ implied: checks }, i) =>
@@ -282,7 +294,7 @@ async function tryOut(expected: Priced, basis: Basis, simulator: Simulator): Pro
   );
   const isDefault = ({ text }: Judgement) => text === basis.defaultLimit;
   const assumed = basis.isMachineNamed ? [] : stated.filter(isDefault);
-  const [overload = null] = [
+  const [overload = await findSaturation(simulator, expected.need.margin, seed, windows)] = [
     // A run leaves out the idle connections, so it cannot show that they are rejected.
     ...(basis.connections && expected.shortfall?.kind === 'connections'
       ? [expected.shortfall.text]
@@ -295,5 +307,5 @@ async function tryOut(expected: Priced, basis: Basis, simulator: Simulator): Pro
   const found = appraise(need, expected.offer);
   const corrected = priced(basis.isBuiltIn && !expected.shortfall ? withTolerance(found) : found);
   const events = eventsBehind(windows);
-  return { expected, corrected, windows, cycles: [], overload, missed, notes, events };
+  return { expected, corrected, windows, cycles: [], overload, missed, close, notes, events };
 }

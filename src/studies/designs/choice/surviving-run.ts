@@ -125,11 +125,11 @@ export function healthyState(trial: Trial): SimulatedState {
 }
 
 /** Whether a check decides if the peak is carried, as one on lag or cost does not. */
-function isAboutServing(check: Comparison): boolean {
+export function isAboutServing(check: Comparison): boolean {
   return isAbout(check, 'latency') || isAbout(check, 'throughput');
 }
 
-function describeMiss([first]: readonly Judgement[]): string | null {
+export function describeMiss([first]: readonly Judgement[]): string | null {
   return first ? `it misses ${first.text}` : null;
 }
 
@@ -182,7 +182,7 @@ function delayLoad(window: Run, stall: number, settling: number): Changes {
   };
 }
 
-function p99Of(samples: readonly Sample[]): number | null {
+export function p99Of(samples: readonly Sample[]): number | null {
   const all = samples.flatMap(({ result }) => read(result.metrics).value('latency.p99') ?? []);
   return all.length > 0 ? Math.max(...all) : null;
 }

@@ -1,8 +1,10 @@
 /** Works out which servers are left after a loss, in which roles, and where the clients run. */
 
 import { daemonsOf } from '../../../components/catalog.ts';
+import { awaitedByManager } from '../../../components/failures/synchronous-choices.ts';
 import { managerOf } from '../../../components/managers/catalog.ts';
-import type { Scenario } from '../../../scenario/model.ts';
+import type { Scenario, Server } from '../../../scenario/model.ts';
+import { machineOf } from '../../../scenario/server-machine.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import type { Situation } from '../../estimate/server.ts';
 import {
@@ -21,8 +23,8 @@ export type Loss = Pick<ReviewRow, 'loss' | 'lostServers' | 'method'> & {
 type Design = Pick<Situation, 'topology' | 'scenario'>;
 
 /**
- * Returns the topology after the recovery. A new primary has the machine of the old one, so the old
- * member stands for it, in its successor's zone. Clients stay where they are, unless their zone is
+ * Returns the topology after the recovery. The old primary's member stands for the new one, in its
+ * successor's zone. Clients stay where they are, unless their zone is
  * lost: then they start beside the new primary. Without a standby, the primary takes all reads.
  */
 export function topologyAfter(loss: Loss, design: Design): Topology {
@@ -42,6 +44,32 @@ export function topologyAfter(loss: Loss, design: Design): Topology {
       : 0,
   }));
   return { ...before, members, routes };
+}
+
+/** Returns the standbys that may take over; none if every primary survives. */
+export function successorsAfter(scenario: Scenario, { lostServers, method }: Loss): Server[] {
+  if (method !== 'failover' && method !== 'promotion') return [];
+  const left = [...scenario.servers.values()].filter(
+    ({ name, primary }) => lostServers.includes(primary) && !lostServers.includes(name),
+  );
+  if (method === 'promotion') return left;
+
+  const eligible = left.filter((each) => {
+    const awaited = awaitedByManager(scenario, serverNamed(scenario, each.primary));
+    const mayBeSynchronous = !awaited || [...awaited.certain, ...awaited.open].includes(each);
+    return canTakeOver(scenario, each) && !each.tags.nofailover && mayBeSynchronous;
+  });
+  const highest = Math.max(...eligible.map(({ tags }) => tags.failover_priority));
+  const preferred = eligible.filter(({ tags }) => tags.failover_priority === highest);
+  return preferred.length > 0 ? preferred : left;
+}
+
+/** Gives a primary the machine and the settings of the successor that a loss names, if any. */
+export function scenarioAfter({ successor }: Loss, scenario: Scenario): Scenario {
+  if (successor === undefined) return scenario;
+  const { primary, host, settings } = serverNamed(scenario, successor);
+  const promoted = { ...serverNamed(scenario, primary), host, settings };
+  return { ...scenario, servers: new Map(scenario.servers).set(primary, promoted) };
 }
 
 function clusterAfter(loss: Loss, primary: Member, design: Design): Member[] {
@@ -74,8 +102,9 @@ function clusterAfter(loss: Loss, primary: Member, design: Design): Member[] {
 }
 
 /**
- * Returns a text that is equal for topologies with the same paths, readers and wait for a standby.
- * A shorter wait than the healthy design's lasts only until the repair, so it makes no difference.
+ * Returns a text that is equal for topologies with the same paths, readers, hardware of the
+ * primaries and wait for a standby. A shorter wait than the healthy design's lasts only until the
+ * repair, so it makes no difference.
  */
 export function servingKey({ topology, scenario }: Design, healthy: Design): string {
   const routes = [...topology.routes.values()].map(({ zone, standbyReads }) =>
@@ -84,7 +113,8 @@ export function servingKey({ topology, scenario }: Design, healthy: Design): str
       .map((each) => roundTripSeconds(scenario, zone, each.zone)),
   );
   const wait = Math.max(awaitedRoundTrip({ topology, scenario }), awaitedRoundTrip(healthy));
-  return JSON.stringify([routes, wait]);
+  const hardware = primariesIn(topology).map(({ name }) => machineOf(scenario, name).name);
+  return JSON.stringify([routes, wait, hardware]);
 }
 
 /** Returns the longest round trip from a primary to its synchronous standby; 0 without one. */

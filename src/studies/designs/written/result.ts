@@ -33,7 +33,7 @@ export interface ReviewedTopology
 
 export type BuiltTopology = ReviewedTopology & { readonly figures: WrittenFigures };
 
-/** `review` is empty if no failure was run, and its rows do not say whether the peak is carried. */
+/** `review` is empty if no failure was run. */
 export interface FailureFigures extends Pick<DesignFigures, 'review' | 'availability'> {
   /** The loss of each part, of which `review` has the worst of each kind. */
   readonly losses: readonly PartLoss[];

@@ -11,7 +11,6 @@ import { matchField } from '../../../run/match-warnings.ts';
 import { requirementsOf } from '../../../run/requirements.ts';
 import { valueOfKey } from '../../../scenario/assumptions/stored.ts';
 import { lastingGaps } from '../../../scenario/lint/gaps.ts';
-import type { Scenario } from '../../../scenario/model.ts';
 import { listed } from '../../../scenario/problem.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { baselineOf } from '../../baseline/baseline.ts';
@@ -20,22 +19,22 @@ import { secondsOf } from '../../failover/range.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
 import { withSlowestChoice } from '../../failover/repeats/choices.ts';
 import { hasBackups } from '../../failover/restore.ts';
-import { UNTESTED_JOBS } from '../../hardware-search/common/jobs.ts';
+import { untestedJobWarnings } from '../../hardware-search/common/every-job.ts';
 import { chooseOpenHardware, type OpenHardwareOptions } from '../../hardware-search/open/choose.ts';
 import type { OnStep } from '../../progress.ts';
-import { hasScheduledEvents } from '../../shortcuts/held-peak.ts';
 import type { Simulator } from '../../simulator.ts';
 import { withGaps } from '../../verdicts/gaps.ts';
+import { noiseWarnings } from '../../verdicts/seeds.ts';
 import { survivalIn } from '../compare.ts';
 import { latencyOf, verdictOf } from '../figures.ts';
 import { siteLossOf } from '../sites.ts';
 import { ALLOWED_FOR, warningsByName } from '../warnings.ts';
 import { runFailures, withoutFailures } from './failures.ts';
 import { describeUnmeasured, listClientGroups, listMachines } from './figures.ts';
-import { findOverload, judgeLoad, judgeMargin, type LoadRuns, runLoad } from './load.ts';
+import { judgeLoad, judgeMargin, type LoadRuns, marginWarnings, runLoad } from './load.ts';
 import { questionOf } from './question.ts';
 import type { BuiltTopology, GroupFigures, ReviewedTopology, WrittenComparison } from './result.ts';
-import { judgeSurvivors } from './survivors.ts';
+import { withPeaks } from './survivors.ts';
 
 export interface ReviewOptions extends Pick<ReviewedTopology, 'name' | 'kind' | 'seed'> {
   /** Default the run's title. */
@@ -97,7 +96,7 @@ export async function reviewAsWritten(
   const question = { requirements, lacksSpare: isOnOwnMachines(values) };
   const failures =
     availability && isWorking
-      ? await runFailures(baseline, question, simulator)
+      ? await withPeaks(await runFailures(baseline, question, simulator), load, simulator)
       : withoutFailures(availability ? NOT_WORKING : SKIPPED);
 
   const simulated = requirements.map((each) =>
@@ -107,8 +106,7 @@ export async function reviewAsWritten(
   );
   const checks = [
     ...withGaps(simulated, requirements, lastingGaps(scenario), load.loaded),
-    ...judgeMargin(run, load),
-    ...(await judgeSurvivors(baseline, failures.figures.losses, simulator)),
+    ...judgeMargin(load),
   ];
   const machines = listMachines(scenario, load);
   const clientGroups = listClientGroups(scenario, load, checks);
@@ -119,7 +117,7 @@ export async function reviewAsWritten(
     kind,
     summary,
     seed,
-    ...withUnmeasured(verdictOf(findOverload(load), checks), clientGroups),
+    ...withUnmeasured(verdictOf(load.overload, checks), clientGroups),
     requiredSurvival: survivalIn(run),
     figures: {
       question: questionOf(baseline, load),
@@ -150,7 +148,10 @@ export async function reviewAsWritten(
     warningDetails: [
       ...leftOutWarnings(run),
       ...failures.warnings,
-      ...loadWarnings(baseline.run.scenario, load),
+      // A design was sized for the margin of its comparison, which gives that warning.
+      ...(kind === 'design' ? [] : marginWarnings(load)),
+      ...noiseWarnings('the hardware', load.close),
+      ...loadWarnings(load),
     ],
   };
 }
@@ -173,10 +174,10 @@ function leftOutWarnings({ values }: Run): Warning[] {
   );
 }
 
-function loadWarnings(scenario: Scenario, { peaks, jobs }: LoadRuns): Warning[] {
+function loadWarnings({ peaks, everyJob }: LoadRuns): Warning[] {
   const ofRuns = peaks.flatMap(({ window }) => codedWarnings(window.result));
   return [
-    ...warnIf(!jobs && hasScheduledEvents(scenario), { code: 'unconfirmed' }, UNTESTED_JOBS),
+    ...untestedJobWarnings(everyJob),
     ...ofRuns.filter(({ code }) => !ALLOWED_FOR.includes(code)),
   ];
 }

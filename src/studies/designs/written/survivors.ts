@@ -1,124 +1,103 @@
-/** Estimates whether the servers that a required loss leaves carry the peak load. */
+/** Gives each loss of a file to `choice/after-loss.ts`, with each standby that may take over. */
 
-import { awaitedByManager } from '../../../components/failures/synchronous-choices.ts';
-import { read } from '../../../measure/reading.ts';
-import type { Scenario, Server } from '../../../scenario/model.ts';
-import type { Baseline } from '../../baseline/baseline.ts';
-import { demandAt } from '../../estimate/calibration.ts';
-import { estimatedLatencies, latencyMisses } from '../../estimate/checks.ts';
-import { type Estimate, estimate, shareOfLimit } from '../../estimate/estimate.ts';
-import { serverNamed, topologyFrom } from '../../estimate/topology.ts';
-import type { RecoveryMethod } from '../../failover/review-row.ts';
-import type { Sample, Simulator } from '../../simulator.ts';
-import type { Judgement } from '../../verdicts/judge.ts';
-import { mustSurvive } from '../choice/after-loss.ts';
-import { canTakeOver, topologyAfter } from '../choice/surviving-state.ts';
-import type { PartLoss } from './result.ts';
+import { requirementOf } from '../../../run/requirements.ts';
+import type { Server } from '../../../scenario/model.ts';
+import { hasClosedLoop } from '../../baseline/rates.ts';
+import { calibratedBy, demandAt } from '../../estimate/calibration.ts';
+import { shareOfLimit } from '../../estimate/estimate.ts';
+import { topologyFrom } from '../../estimate/topology.ts';
+import type { Simulator } from '../../simulator.ts';
+import { missedOf } from '../../verdicts/judge.ts';
+import {
+  type Limits,
+  type SimulatedState,
+  withPeakAfterLoss,
+  withSurvivors,
+} from '../choice/after-loss.ts';
+import { latencyFactorsOf } from '../choice/correction.ts';
+import { describeMiss, isAboutServing, p99Of } from '../choice/surviving-run.ts';
+import { servingKey, successorsAfter } from '../choice/surviving-state.ts';
+import type { DesignReviewRow } from '../result.ts';
+import type { FailureRuns } from './failures.ts';
+import { judgeLoad, type LoadRuns } from './load.ts';
 
-/** The other methods rebuild the lost part before the service returns. */
-const LEAVES_FEWER: readonly RecoveryMethod[] = ['unaffected', 'failover', 'promotion'];
-const TEXT = 'the peak load after a loss';
+/** Returns a row with the state that its loss leaves at one peak. */
+type Judge = (row: DesignReviewRow, successor?: Server) => DesignReviewRow;
 
-/** One peak without a failure. */
-interface Healthy {
-  readonly estimated: Estimate;
-  readonly window: Sample;
-}
-
-/** Returns one verdict, or none if `drill.survive` covers no loss that leaves fewer servers. */
-export async function judgeSurvivors(
-  baseline: Baseline,
-  losses: readonly PartLoss[],
+/** Adds the peak after each loss to the rows, and to the verdict on `drill.survive`. */
+export async function withPeaks(
+  failures: FailureRuns,
+  load: LoadRuns,
   simulator: Simulator,
-): Promise<Judgement[]> {
-  const { scenario } = baseline.run;
-  const required = losses.filter(
-    ({ loss, method, lostServers }) =>
-      mustSurvive(scenario, loss) && LEAVES_FEWER.includes(method) && lostServers.length > 0,
-  );
-  if (required.length === 0) return [];
+): Promise<FailureRuns> {
+  const { figures } = failures;
+  if (figures.review.length === 0) return failures;
 
-  const topology = topologyFrom(baseline.run);
-  const peaks: Healthy[] = [];
-  for (const window of baseline.peaks) {
-    const demand = await demandAt(baseline, window, simulator);
-    peaks.push({ estimated: estimate(demand, topology, scenario), window });
+  const { scenario } = load.everyJob.baseline.run;
+  const judges = await judgesOf(load, simulator);
+  const judged = (row: DesignReviewRow): DesignReviewRow => {
+    const successors = successorsAfter(scenario, row);
+    const choices = (successors.length > 0 ? successors : [undefined]).map((successor) =>
+      judges.map((judge) => judge(row, successor)).reduce(worseOf),
+    );
+    // A person promotes a standby that suffices, but an HA manager may promote any candidate.
+    const isChosen = row.method === 'promotion';
+    return choices.reduce(isChosen ? (a, b) => (worseOf(a, b) === a ? b : a) : worseOf);
+  };
+  const losses = figures.losses.map((row) => ({ ...row, ...judged(row) }));
+  const review = figures.review.map((row) => {
+    const own = judged(row);
+    const ofKind = losses.filter(({ loss }) => loss === row.loss);
+    const { carriesPeak, cpuUtilization, afterwards } = ofKind.reduce(worseOf, own);
+    return own.afterwards ? { ...row, carriesPeak, cpuUtilization, afterwards } : own;
+  });
+  return {
+    ...failures,
+    figures: { ...figures, review, losses },
+    judge: (each) =>
+      each.needs === 'survival'
+        ? withPeakAfterLoss(failures.judge(each), scenario, [...losses, ...review])
+        : failures.judge(each),
+  };
+}
+
+/** Returns the state that does not carry the peak, or else the busier one. */
+function worseOf(one: DesignReviewRow, other: DesignReviewRow): DesignReviewRow {
+  const harmOf = ({ carriesPeak }: DesignReviewRow) => Number(carriesPeak === false);
+  const rise = (other.cpuUtilization ?? 0) - (one.cpuUtilization ?? 0);
+  return (harmOf(other) - harmOf(one) || rise) > 0 ? other : one;
+}
+
+/** Returns a judge for each peak, whose estimates the window of that peak has corrected. */
+async function judgesOf(load: LoadRuns, simulator: Simulator): Promise<Judge[]> {
+  const { baseline } = load.everyJob;
+  const { run } = baseline;
+  const checks = run.scenario.slo.filter(isAboutServing);
+  const missed = missedOf(checks.map((check) => judgeLoad(requirementOf(check), load)));
+  const miss = load.overload ?? describeMiss(missed);
+  const judges: Judge[] = [];
+  for (const [i, peak] of baseline.peaks.entries()) {
+    const window = load.windows[i] ?? peak;
+    const demand = await demandAt(baseline, peak, simulator);
+    const fitted = calibratedBy(window, demand, topologyFrom(run));
+    const { situation, resources } = fitted;
+    const limits: Limits = {
+      checks,
+      defaultLimit: null,
+      isClosed: hasClosedLoop(window.run.scenario),
+      latencyFactors: latencyFactorsOf([window], fitted, false),
+      factorsAfterLoss: new Map(),
+      provenShares: new Map(resources.map((each) => [each.name, shareOfLimit(each)])),
+    };
+    const key = servingKey(situation, situation);
+    const unchanged: SimulatedState = { key, basis: 'unchanged', miss, p99: p99Of([window]) };
+    judges.push((row, successor) => {
+      const nameOf = (name: string) =>
+        successor ? name.replace(`${successor.primary} `, `${successor.name} `) : name;
+      const exact = { ...row, successor: successor?.name };
+      const need = { ...limits, nameOf };
+      return withSurvivors(row, { need, peaks: [fitted] }, [unchanged], exact);
+    });
   }
-  const [miss] = required.flatMap((loss) => findMiss(scenario, loss, peaks) ?? []);
-  const reason = miss ?? 'the remaining servers are estimated to carry it';
-  return [{ text: TEXT, left: null, right: null, holds: miss === undefined, reason }];
-}
-
-/** A person promotes a standby that suffices, but an HA manager may promote any candidate. */
-function findMiss(scenario: Scenario, loss: PartLoss, peaks: readonly Healthy[]): string | null {
-  const standbys = successorsAfter(scenario, loss);
-  const successors = standbys.length > 0 ? standbys : [undefined];
-  const misses = successors.flatMap((successor) => {
-    const [why] = peaks.flatMap((peak) => describeMiss(peak, loss, successor) ?? []);
-    const promoted = successor ? ` and ${successor.name} takes over` : '';
-    return why === undefined ? [] : `if ${loss.loss} ${loss.part} is lost${promoted}, ${why}`;
-  });
-  const hasChoice = loss.method === 'promotion' && misses.length < successors.length;
-  return hasChoice ? null : (misses[0] ?? null);
-}
-
-/** Returns the standbys that may take over; none if every primary survives. */
-function successorsAfter(scenario: Scenario, { lostServers, method }: PartLoss): Server[] {
-  const left = [...scenario.servers.values()].filter(
-    ({ name, primary }) => lostServers.includes(primary) && !lostServers.includes(name),
-  );
-  if (method === 'promotion') return left;
-
-  const eligible = left.filter((each) => {
-    const awaited = awaitedByManager(scenario, scenario.servers.get(each.primary)!);
-    const mayBeSynchronous = !awaited || [...awaited.certain, ...awaited.open].includes(each);
-    return canTakeOver(scenario, each) && !each.tags.nofailover && mayBeSynchronous;
-  });
-  const highest = Math.max(...eligible.map(({ tags }) => tags.failover_priority));
-  const preferred = eligible.filter(({ tags }) => tags.failover_priority === highest);
-  return preferred.length > 0 ? preferred : left;
-}
-
-/** Says what the remaining servers lack at one peak; null if they lack nothing. */
-function describeMiss(healthy: Healthy, loss: PartLoss, successor?: Server): string | null {
-  const { situation, resources } = healthy.estimated;
-  const { demand, scenario } = situation;
-  const topology = topologyAfter({ ...loss, successor: successor?.name }, situation);
-  const after = estimate(demand, topology, successor ? promote(scenario, successor) : scenario);
-
-  // The runs without a failure judge a resource that is no fuller after the loss.
-  const before = new Map(resources.map((each) => [each.name, shareOfLimit(each)]));
-  const full = after.resources.find(
-    (each) => shareOfLimit(each) > Math.max(1, before.get(each.name) ?? 0),
-  );
-  if (full) {
-    const name = successor
-      ? full.name.replace(`${successor.primary} `, `${successor.name} `)
-      : full.name;
-    return `${name} would be saturated`;
-  }
-  const known = latencyMisses(
-    scenario.slo,
-    healthy.estimated,
-    factorsOf(healthy, healthy.estimated),
-  );
-  const missed = latencyMisses(scenario.slo, after, factorsOf(healthy, after));
-  return missed.find(({ text }) => known.every((each) => each.text !== text))?.text ?? null;
-}
-
-/** Gives a primary the machine and the settings of its successor, for which it then stands. */
-function promote(scenario: Scenario, { primary, host, settings }: Server): Scenario {
-  const promoted = { ...serverNamed(scenario, primary), host, settings };
-  return { ...scenario, servers: new Map(scenario.servers).set(primary, promoted) };
-}
-
-/** Returns the factors that turn each estimate into the measured latency plus its expected rise. */
-function factorsOf({ estimated, window }: Healthy, after: Estimate): Map<string, number> {
-  const before = estimatedLatencies(estimated);
-  const factors = [...estimatedLatencies(after)].map(([name, seconds]) => {
-    const usual = before.get(name) ?? 0;
-    const measured = read(window.result.metrics).value(name) ?? usual;
-    return [name, (measured + Math.max(0, seconds - usual)) / seconds || 1] as const;
-  });
-  return new Map(factors);
+  return judges;
 }

@@ -12,7 +12,7 @@ import { isJob, jobTimes } from '../../baseline/load-profile.ts';
 import { hasClosedLoop, isClosedLoop } from '../../baseline/rates.ts';
 import { sumOf } from '../../estimate/demand.ts';
 import { conductOne } from '../../experiments/executor.ts';
-import { hasScheduledEvents, scheduledText } from '../../shortcuts/held-peak.ts';
+import { hasScheduledEvents, scheduledText, withoutJobs } from '../../shortcuts/held-peak.ts';
 import { withStallsOf } from '../../shortcuts/lighter-load.ts';
 import { warmStart } from '../../shortcuts/start.ts';
 import { expectedTps } from '../../shortcuts/window.ts';
@@ -20,7 +20,7 @@ import type { Sample, Simulator } from '../../simulator.ts';
 import { isFloor, isLeftOpen, type Judgement, judge } from '../../verdicts/judge.ts';
 import { droppedLoadOf } from '../../verdicts/overload.ts';
 import { isSteady } from '../implied.ts';
-import { NEAR_MISS } from './margin.ts';
+import { describeSaturation, type Margin, NEAR_MISS } from './margin.ts';
 
 /** The estimated CPU seconds that a whole run should cost, and the most that it may. */
 const WHOLE_WORK = 10;
@@ -98,4 +98,25 @@ export function jobsText({ scenario }: Run, load: number): string {
   const lighter = load < 1 ? `, judging by a run at ${formatPercent(load)} of the load` : '';
   const jobs = scheduledText(scenario);
   return `each peak passes alone, but the whole scenario with ${jobs} fails${lighter}`;
+}
+
+/**
+ * Says that the lasting load of a peak saturates a device; null if it does not. A job may fill
+ * a server while it runs, so a saturated window is repeated without its jobs. Throws `CannotStudy`.
+ */
+export async function findSaturation(
+  simulator: Simulator,
+  margin: Margin,
+  seed: number,
+  windows: readonly Sample[],
+): Promise<string | null> {
+  for (const window of windows.filter((each) => describeSaturation(margin, [each]) !== null)) {
+    const { run } = window;
+    const changes = withoutJobs(run);
+    const hasJobs = Object.keys(changes).length > 0;
+    const lasting = hasJobs ? await conductOne(simulator, { run, changes, seed }) : window;
+    const found = describeSaturation(margin, [lasting]);
+    if (found !== null) return found;
+  }
+  return null;
 }

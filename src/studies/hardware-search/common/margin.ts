@@ -5,7 +5,10 @@ import { formatPercent } from '../../../kernel/format.ts';
 import type { SizeSection } from '../../../scenario/schema/size.ts';
 import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
 import { breakEvenPeak } from '../../estimate/cpu.ts';
-import type { Estimate } from '../../estimate/estimate.ts';
+import type { EstimatedResource } from '../../estimate/estimate.ts';
+import { CPU_LIMIT } from '../../estimate/server.ts';
+import type { Sample } from '../../simulator.ts';
+import { isDevice, type Resource, utilizations } from '../../verdicts/utilization.ts';
 
 /** The highest utilizations at a peak. */
 export interface Margin {
@@ -49,7 +52,7 @@ export function peakTarget(margin: Margin, credits: CpuCredits | undefined, mean
 /** Returns the resources that are busier than the margin allows. */
 export function excessesOver(
   margin: Margin,
-  { resources }: Pick<Estimate, 'resources'>,
+  { resources }: { resources: readonly Omit<EstimatedResource, 'capacityShare'>[] },
 ): Shortfall[] {
   return resources.flatMap(({ kind, name, utilization, isCredits }): Shortfall[] => {
     const usual =
@@ -62,6 +65,29 @@ export function excessesOver(
       : stateTexts(name, state);
     return [{ kind, factor: utilization / most, ...texts }];
   });
+}
+
+/** Returns the CPUs, disks and other devices of some runs, the busiest first. */
+export function devicesIn(samples: readonly Sample[]): Resource[] {
+  return samples
+    .flatMap(({ run, result }) => utilizations(run, result))
+    .filter(isDevice)
+    .sort((a, b) => b.utilization - a.utilization);
+}
+
+/**
+ * Says that a device is too busy to clear a backlog; null if none is. Only a stated margin
+ * can allow more than `CPU_LIMIT`.
+ */
+export function describeSaturation(margin: Margin, samples: readonly Sample[]): string | null {
+  const [busiest] = devicesIn(samples);
+  if (busiest === undefined || busiest.utilization < Math.max(CPU_LIMIT, margin.cpu)) return null;
+  return `it is saturated (${formatPercent(busiest.utilization)} busy)`;
+}
+
+/** Says that hardware carries its load without the margin. `excess` names the resource. */
+export function thinMarginText(excess: string): string {
+  return `the hardware lacks the margin, so a real server may not keep up: ${excess}`;
 }
 
 /** A built-in workload is too rough to double a machine for an excess within this factor. */
