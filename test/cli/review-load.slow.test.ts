@@ -68,28 +68,30 @@ test('a job that fills the CPU while it runs is no overload', async () => {
   expect((await review([job])).status).toBe('meets');
 });
 
-test('near a limit, the majority of three seeds decides, and the answer says so', async () => {
+test('near a limit, the verdict is that of a long run, whatever the first window was', async () => {
   const load = await rate(40);
-  const p99s: number[] = [];
-  for (const seed of [1, 2, 3, 4, 5, 6])
-    p99s.push((await review([load, `seed=${seed}`])).figures.clientGroups[0].latency.p99);
+  const { runs } = await json('run', [], [load, 'duration=15min']);
+  const lasting = runs[0].metrics['latency.p99'];
+  const reviewAt = (seed: number, limit: number) =>
+    review([load, `seed=${seed}`, `slo=[latency.p99 < ${1000 * limit}ms]`]);
+  const p99Of = ({ figures }: Awaited<ReturnType<typeof review>>) =>
+    figures.clientGroups[0].latency.p99;
 
-  // Each limit lies between a seed's p99 and those of the next two, which outvote it.
-  const cases = p99s
-    .slice(0, -2)
-    .flatMap((own, i) =>
-      [0.99 * own, 1.01 * own]
-        .filter((limit) => p99s.slice(i + 1, i + 3).every((each) => each < limit !== own < limit))
-        .map((limit) => ({ seed: i + 1, limit, holds: own > limit })),
-    );
-  expect(cases.length).toBeGreaterThan(0);
-  for (const { seed, limit, holds } of cases) {
-    const found = await review([load, `seed=${seed}`, `slo=[latency.p99 < ${1000 * limit}ms]`]);
-    expect(found.status).toBe(holds ? 'meets' : 'misses');
-    expect(found.figures.clientGroups[0].latency.p99 < limit).toBe(holds);
-    expect(found.codes).toContain('within-noise');
+  let outvoted = 0;
+  for (const seed of [1, 2, 3, 4, 5, 6]) {
+    const far = await reviewAt(seed, 1);
+    expect(far.codes).not.toContain('within-noise');
+    const first = p99Of(far);
+    if (Math.abs(first / lasting - 1) < 0.08) continue;
+    // The first window narrowly has the wrong verdict.
+    const holds = first > lasting;
+    const limit = first * (holds ? 0.99 : 1.01);
+    const found = await reviewAt(seed, limit);
+    expect([found.status, p99Of(found) < limit]).toEqual([holds ? 'meets' : 'misses', holds]);
+    outvoted++;
   }
-  expect((await review([load, 'slo=[latency.p99 < 1s]'])).codes).not.toContain('within-noise');
+  expect(outvoted).toBeGreaterThan(0);
+  expect((await reviewAt(1, lasting)).codes).toContain('within-noise');
 });
 
 const LOCKED = ['workload.clients.app.run=select-only', 'slo=[clients.app.latency.max < 1s]'];

@@ -3,8 +3,11 @@
 import type { Warning } from '../../measure/warnings.ts';
 import { requirementOf } from '../../run/requirements.ts';
 import type { Comparison } from '../../scenario/checks/expression.ts';
-import { samplesOf } from '../experiments/executor.ts';
+import { writeDuration } from '../../scenario/units.ts';
+import { conductOne, samplesOf } from '../experiments/executor.ts';
 import { NEAR_MISS } from '../hardware-search/common/margin.ts';
+import { inLockstep } from '../lockstep.ts';
+import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import type { Sample, Simulator } from '../simulator.ts';
 import { type Judgement, judge, missedOf } from './judge.ts';
 import { isWithinNoise, marginOf, otherSeeds, worstShortfall } from './noise.ts';
@@ -12,6 +15,8 @@ import { isWithinNoise, marginOf, otherSeeds, worstShortfall } from './noise.ts'
 /** A check within these shares of its limit gets a second seed, and a third. */
 const CLOSE = 0.2;
 const VERY_CLOSE = 0.05;
+/** Near a limit, a window grows at most this many times, and to this many CPU seconds. */
+const LONGER = { times: 8, work: 3 };
 
 export type Checks = readonly Judgement[];
 
@@ -36,6 +41,13 @@ export function isClose({ slo }: Stated, checks: Checks, within = CLOSE): boolea
   });
 }
 
+/** A clear miss of one check decides, however close the others are. */
+function needsSecondSeed(stated: Stated, checks: Checks, hasFaults = false): boolean {
+  const missed = missedOf(checks);
+  if (worstShortfall(missed) > NEAR_MISS) return false;
+  return hasFaults || missed.length > 0 || isClose(stated, checks);
+}
+
 /**
  * Adds to the checks of one seed those of the remaining seeds if one is close. Runs with faults are
  * always repeated, because the moment at which a fault strikes decides their outcome.
@@ -49,10 +61,10 @@ export async function withSeeds(
 ): Promise<Series> {
   const [seeds, checks] = [[firstSeed], [first]];
   const others = [stated.seed, ...otherSeeds(stated.seed)].filter((seed) => seed !== firstSeed);
-  for (const seed of worstShortfall(missedOf(first)) > NEAR_MISS ? [] : others) {
+  for (const seed of others) {
     const isOpen =
       seeds.length === 1
-        ? hasFaults || isClose(stated, first) || missedOf(first).length > 0
+        ? needsSecondSeed(stated, first, hasFaults)
         : isClose(stated, checks.flat(), VERY_CLOSE) ||
           byCheck({ seeds, checks }).some(isWithinNoise);
     if (!isOpen) break;
@@ -78,7 +90,7 @@ export function missedByMost(series: Series): Judgement[] {
 
 export interface TypicalRuns {
   readonly samples: readonly Sample[];
-  /** For each check that another seed may decide otherwise, its result with each seed. */
+  /** For each check that is close to its limit, its result with each seed. */
   readonly close: readonly Checks[];
 }
 
@@ -91,16 +103,12 @@ export async function typicalRuns(
   first: readonly Sample[],
   simulator: Simulator,
 ): Promise<TypicalRuns> {
-  const decidedIn = (peaks: readonly Sample[]) =>
-    stated.slo
-      .map((check) => judge(requirementOf(check), { peaks }))
-      .filter(({ undecided }) => !undecided);
   const runs = first.map(({ run }) => run);
   const all = [first];
-  const series = await withSeeds(stated, stated.seed, decidedIn(first), async (seed) => {
+  const series = await withSeeds(stated, stated.seed, decidedIn(stated, first), async (seed) => {
     const samples = await samplesOf(simulator, runs, seed);
     all.push(samples);
-    return decidedIn(samples);
+    return decidedIn(stated, samples);
   });
 
   // If no seed agrees on every check, a hidden miss weighs more than all needless ones.
@@ -113,9 +121,37 @@ export async function typicalRuns(
   return {
     samples: all[distances.indexOf(Math.min(...distances))] ?? first,
     close: byCheck(series).filter(
-      (each) => each.length > 1 && (isWithinNoise(each) || isClose(stated, each, VERY_CLOSE)),
+      (each) => each.length > 1 && (isWithinNoise(each) || isClose(stated, each)),
     ),
   };
+}
+
+/**
+ * Like `typicalRuns`, for windows. A few thousand transactions give so rough a tail that all seeds
+ * may err alike, so the windows become longer first. Throws `CannotStudy`.
+ */
+export async function typicalWindows(
+  stated: Stated,
+  windows: readonly Sample[],
+  simulator: Simulator,
+): Promise<TypicalRuns> {
+  if (!needsSecondSeed(stated, decidedIn(stated, windows))) return { samples: windows, close: [] };
+  const longer = await inLockstep(simulator, windows, async (window, own) => {
+    const { run, result } = window;
+    const { warmup, duration } = run.scenario;
+    const times = Math.min(LONGER.times, Math.floor(LONGER.work / (result.work ?? 0)));
+    // A longer window would dilute its jobs.
+    if (times < 2 || hasScheduledEvents(run.scenario)) return window;
+    const changes = { duration: writeDuration(warmup + times * (duration - warmup)) };
+    return conductOne(own, { run, changes, seed: stated.seed });
+  });
+  return typicalRuns(stated, longer, simulator);
+}
+
+function decidedIn({ slo }: Stated, peaks: readonly Sample[]): Judgement[] {
+  return slo
+    .map((check) => judge(requirementOf(check), { peaks }))
+    .filter(({ undecided }) => !undecided);
 }
 
 /** Says once for each check that it is close. `subject` names the machine or the topology. */
@@ -125,9 +161,11 @@ export function noiseWarnings(subject: string, close: readonly Checks[]): Warnin
   const byText = new Map(worstLast.map((results) => [results[0]!.text, results]));
   return [...byText].map(([check, results]) => {
     const other = 2 * passesIn(results) >= results.length ? 'miss' : 'pass';
-    const text =
-      `the margin of ${subject} on ${check} is within the noise: it passes with ` +
-      `${passesIn(results)} of ${results.length} seeds, and another seed may ${other} it`;
+    const tally = `it passes with ${passesIn(results)} of ${results.length} seeds`;
+    const text = isWithinNoise(results)
+      ? `the margin of ${subject} on ${check} is within the noise: ${tally}, and another seed ` +
+        `may ${other} it`
+      : `${subject} is close to the limit ${check}: ${tally}`;
     return { code: 'within-noise', check, text };
   });
 }

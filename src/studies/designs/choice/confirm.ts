@@ -22,7 +22,7 @@ import type { Sample, Simulator } from '../../simulator.ts';
 import type { Judgement } from '../../verdicts/judge.ts';
 import { judge, missedOf } from '../../verdicts/judge.ts';
 import { unsustained } from '../../verdicts/overload.ts';
-import { type Checks, typicalRuns } from '../../verdicts/seeds.ts';
+import { type Checks, typicalRuns, typicalWindows } from '../../verdicts/seeds.ts';
 import type { Basis } from '../basis/basis.ts';
 import { requiredLosses, statedChecks, withSurvivors } from './after-loss.ts';
 import type { Appraisal, Need, Priced } from './appraisal.ts';
@@ -286,11 +286,11 @@ async function tryOut(expected: Priced, basis: Basis, simulator: Simulator): Pro
   const { samples, notes } = await runsOn(expected, templates, basis, simulator);
   const { seed } = basis;
   const slo = statedChecks(basis);
-  const { samples: windows, close } = await typicalRuns({ slo, seed }, samples, simulator);
+  const { samples: windows, close } = await typicalWindows({ slo, seed }, samples, simulator);
   const stated = basis.checks.map((check) => judge(requirementOf(check), { peaks: windows }));
-  // An implied limit on errors is a total over the window.
+  // An implied limit on errors is a total over the first window.
   const implied = peaks.flatMap(({ implied: checks }, i) =>
-    checks.map((check) => judge(requirementOf(check), { whole: windows[i] })),
+    checks.map((check) => judge(requirementOf(check), { whole: samples[i] })),
   );
   const isDefault = ({ text }: Judgement) => text === basis.defaultLimit;
   const assumed = basis.isMachineNamed ? [] : stated.filter(isDefault);

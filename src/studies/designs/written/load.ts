@@ -40,7 +40,7 @@ import {
   undecided,
 } from '../../verdicts/judge.ts';
 import { unsustained } from '../../verdicts/overload.ts';
-import { type Checks, typicalRuns } from '../../verdicts/seeds.ts';
+import { type Checks, typicalRuns, typicalWindows } from '../../verdicts/seeds.ts';
 import { bottleneck, type Resource } from '../../verdicts/utilization.ts';
 import { cyclesAfter, limitsLeftOpen, understatesTail } from '../choice/write-back.ts';
 import { marginOf } from '../target.ts';
@@ -83,13 +83,16 @@ export async function runLoad(given: Baseline, simulator: Simulator): Promise<Lo
     runPeak(baseline, peak, own),
   );
   const close: Checks[] = [];
-  const typical = async (samples: readonly Sample[]) => {
+  const typical = async (samples: readonly Sample[], repeat = typicalRuns) => {
     const slo = run.scenario.slo.filter(isSteady);
-    const found = await typicalRuns({ slo, seed }, samples, simulator);
+    const found = await repeat({ slo, seed }, samples, simulator);
     close.push(...found.close);
     return found.samples;
   };
-  const windows = await typical(first.map(({ window }) => window));
+  const windows = await typical(
+    first.map(({ window }) => window),
+    typicalWindows,
+  );
   const peaks = first.map((each, i) => ({ ...each, window: windows[i] ?? each.window }));
   const cycles = await typical(await cyclesAfter(windows, simulator, seed, understatesTail));
   const others = windows.filter((each) => !understatesTail(each));
