@@ -208,7 +208,8 @@ function writeToStandby(inquiry: Inquiry): Explanation | null {
   const standby = route.servers.findLast(({ state }) => state.at(error.from) === 'hot standby');
   if (standby === undefined) return null;
   const term = standby.terms.findLast(({ until }) => until <= error.from);
-  const step = `their writes go to ${standby.name}, which is a standby`;
+  const misdirected = `writes go to ${standby.name}, which is a standby`;
+  const step = `their ${misdirected}`;
   if (term) {
     const steps = staleRecord(inquiry, standby, term.until) ?? [`${step} now`];
     return leadingTo(explainStop(evidence, standby, term.until), ...steps);
@@ -225,7 +226,7 @@ function writeToStandby(inquiry: Inquiry): Explanation | null {
     connect.target_session_attrs === 'any' &&
     hostsIn(connect).length > 1;
   const why = takesAny ? ', as they connect without target_session_attrs=read-write' : '';
-  return causedBy('writes to a standby', standby.name, step + why);
+  return causedBy('writes to a standby', standby.name, (their) => `${their} ${misdirected}${why}`);
 }
 
 function readOnlyServer(inquiry: Inquiry): Explanation | null {
