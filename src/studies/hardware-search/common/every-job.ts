@@ -135,7 +135,7 @@ function isMissed(scenario: Scenario, name: string): boolean {
   return jobTimes(scenario, group).length === 0;
 }
 
-/** Returns the changes with which a job starts early in the run; a daily one at its busiest time. */
+/** Returns the changes that start a job early in the run; a daily one at its busiest time. */
 function movedTo(run: Run, group: ClientGroup): Changes {
   const { scenario } = run;
   const { warmup, duration } = scenario;
