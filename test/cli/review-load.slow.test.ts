@@ -63,6 +63,29 @@ test.each([
   expect([found.status, found.codes.includes('thin-margin')]).toEqual([status, isThin]);
 });
 
+test('--utilization sets the margin of the warning', async () => {
+  const words = ['--as-written', '--no-availability', '--designs', 'single', '--utilization'];
+  const found = await review([await rate(40)], [...words, '30%']);
+  expect([found.status, found.codes.includes('thin-margin')]).toEqual(['meets', true]);
+});
+
+test('clients without a rate that fill the CPU are told to state one', async () => {
+  const { status, reason } = await review(['workload.clients.app={count: 4, run: read}']);
+  expect([status, reason]).toEqual(['overloaded', expect.stringContaining('`rate`')]);
+});
+
+test('clients that wait for their own standby add no load to the primary', async () => {
+  const rateOf = async (percent: number) => (await rate(percent)).split('=')[1];
+  const reports = `{count: 50, rate: ${await rateOf(60)}, run: read, connect: pg2}`;
+  const set = [await rate(60), 'servers.pg2={hardware: db, standby_of: pg1}'];
+  const { figures } = await review(
+    [...set, `workload.clients.reports=${reports}`],
+    ['--as-written'],
+  );
+  const row = figures.losses.find(({ hasPrimary }: { hasPrimary: boolean }) => !hasPrimary);
+  expect([row.method, row.carriesPeak]).toEqual(['repair', true]);
+});
+
 test('a job that fills the CPU while it runs is no overload', async () => {
   const job = 'workload.clients.nightly={at: 2s, run: report}';
   expect((await review([job])).status).toBe('meets');

@@ -69,6 +69,13 @@ describe('the synchronous standbys that Patroni may choose', () => {
     expect(slowestChoice(run.scenario)).toEqual(['pg4']);
   });
 
+  test('a choice of two can take only part of a group', () => {
+    const run = cluster([{ zone: 'a', replicas: 2 }, 'c'], { synchronous_node_count: 2 });
+    const values = copyOf(run);
+    chooseSynchronous(values, run.scenario, slowestChoice(run.scenario));
+    expect(choicesOf(loaded(values))[0].split('+')).toContain('pg3');
+  });
+
   test.each([
     [1, false],
     [2, true],

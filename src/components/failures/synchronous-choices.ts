@@ -1,9 +1,8 @@
 /** The standbys that an HA manager may choose as synchronous, on which a failure may depend. */
 
-import { toDistribution } from '../../scenario/duration-spec.ts';
 import { namesInOrder } from '../../scenario/file-order.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
-import { pathOf } from '../../scenario/resolve/network.ts';
+import { pathOf, roundTripSeconds } from '../../scenario/resolve/network.ts';
 import { managerOf } from '../managers/catalog.ts';
 import { mapAt, type Values } from '../wiring/values.ts';
 import type { FailureMode } from './failure.ts';
@@ -108,8 +107,7 @@ export function underEachChoice(scenario: Scenario, failure: FailureMode): Failu
 export function slowestChoice(scenario: Scenario): string[] {
   const primaries = [...scenario.servers.values()].filter(({ standbyOf }) => standbyOf === null);
   return primaries.flatMap((primary) => {
-    const rttOf = ({ zone }: Server) =>
-      toDistribution(pathOf(scenario.network, primary.zone, zone).rtt).mean;
+    const rttOf = ({ zone }: Server) => roundTripSeconds(scenario, primary.zone, zone);
     const waitOf = (choice: readonly Server[]) => Math.max(...choice.map(rttOf));
     const choices = synchronousChoices(scenario, primary).sort((a, b) => waitOf(b) - waitOf(a));
     return choices.length > 1 ? choices[0]!.map(({ name }) => name) : [];
@@ -124,13 +122,17 @@ export function chooseSynchronous(
 ): void {
   const entryOf = ({ name, group }: Server) => group ?? name;
   const all = [...servers.values()];
-  const first = all.filter(({ name }) => chosen.includes(name)).map(entryOf);
+  // A group of which only a part is chosen must follow the entries that are chosen whole.
+  const shareOf = (entry: string): number => {
+    const members = all.filter((each) => entryOf(each) === entry);
+    return members.filter(({ name }) => chosen.includes(name)).length / members.length;
+  };
   const standbys = all.filter(({ standbyOf }) => standbyOf !== null).map(entryOf);
   const order = namesInOrder(values, 'servers');
   // A primary keeps its position, on which other defaults depend.
   const moved = order
     .filter((name) => standbys.includes(name))
-    .sort((a, b) => Number(first.includes(b)) - Number(first.includes(a)));
+    .sort((a, b) => shareOf(b) - shareOf(a));
   const changed = order.map((name) => (standbys.includes(name) ? moved.shift() : name));
   if (changed.some((name, i) => name !== order[i]))
     mapAt(values, 'simulation', 'order')['servers'] = changed;

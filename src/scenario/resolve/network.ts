@@ -38,7 +38,7 @@ export function pathOf(network: Network, a: string, b: string): NetworkPath {
 }
 
 /** Returns the mean round trip between two zones, in seconds. */
-export function roundTripSeconds(network: Network, a: string, b: string): number {
+export function roundTripSeconds({ network }: { network: Network }, a: string, b: string): number {
   return toSeconds(toDistribution(pathOf(network, a, b).rtt).mean);
 }
 

@@ -1,10 +1,11 @@
 /** Estimates rough latencies: the sum of a transaction's waits, and the tail of their queues. */
 
 import { ln } from '../../kernel/arithmetic.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import { sumOf } from './demand.ts';
 import type { ServerEstimate, Situation } from './server.ts';
-import { roundTripSeconds, routeFor, shareOn } from './topology.ts';
+import { routeFor, shareOn } from './topology.ts';
 
 /** In seconds. They are infinite if a server cannot keep up. */
 export interface LatencyEstimate {

@@ -4,11 +4,12 @@ import { entryBytesOf } from '../../components/catalog.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { cachedShare } from '../../postgres/steady/cached-pages.ts';
 import type { Scenario } from '../../scenario/model.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
 import { retention } from './caches.ts';
 import type { CpuDemand, Demand, KeyDemand, TransactionDemand } from './demand.ts';
 import { perSecondOf, sumOf } from './demand.ts';
 import type { Topology } from './topology.ts';
-import { roundTripSeconds, routeFor } from './topology.ts';
+import { routeFor } from './topology.ts';
 
 /** Equally popular rows of one table. */
 interface Rows {

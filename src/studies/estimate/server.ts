@@ -10,6 +10,7 @@ import { pageCacheBytes } from '../../postgres/buffers/operating-system-cache.ts
 import { compressionOf } from '../../postgres/wal/compression.ts';
 import { switchingOf } from '../../run/build/machines.ts';
 import type { Machine, Scenario } from '../../scenario/model.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import type { Misses, PageLoad } from './caches.ts';
 import { missesOf } from './caches.ts';
@@ -20,14 +21,7 @@ import { sumOf } from './demand.ts';
 import type { Io } from './disk.ts';
 import { diskUtilization, pageWrites, walWrites } from './disk.ts';
 import type { Member, Topology } from './topology.ts';
-import {
-  meanSeconds,
-  roundTripSeconds,
-  routeFor,
-  serverNamed,
-  shareOn,
-  storageNodesOf,
-} from './topology.ts';
+import { meanSeconds, routeFor, serverNamed, shareOn, storageNodesOf } from './topology.ts';
 import type { WalEstimate } from './wal.ts';
 import { changesOf, pageLoads } from './wal.ts';
 

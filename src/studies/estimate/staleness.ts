@@ -1,10 +1,11 @@
 /** Estimates how far the standbys are behind, and how many reads can see that. */
 
 import { feedHostsOf } from '../../components/storage/wal-feeds.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import { perSecondOf, sumOf } from './demand.ts';
 import type { Estimate } from './estimate.ts';
-import { meanSeconds, roundTripSeconds, serverNamed, shareOnStandbys } from './topology.ts';
+import { meanSeconds, serverNamed, shareOnStandbys } from './topology.ts';
 import { groupCommit } from './wal.ts';
 
 /**

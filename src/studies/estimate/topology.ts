@@ -8,7 +8,6 @@ import type { DurationSpec } from '../../hardware/presets/laws.ts';
 import { distributionOf } from '../../hardware/presets/laws.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import type { HostSpec, Scenario, Server } from '../../scenario/model.ts';
-import { pathOf } from '../../scenario/resolve/network.ts';
 import { parseFraction } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { isCoordinator } from '../experiments/instruments/transaction-meter.ts';
@@ -166,10 +165,6 @@ export function shareOn(
       ? 1 - away
       : away && away * readShareOf(topology, routeFor(topology, transaction), member);
   return member.isCoordinator ? inCluster : inCluster / topology.shards;
-}
-
-export function roundTripSeconds({ network }: Scenario, from: string, to: string): number {
-  return meanSeconds(pathOf(network, from, to).rtt);
 }
 
 const MEANS = new WeakMap<object, number>();

@@ -7,13 +7,14 @@ import { toSeconds } from '../../kernel/time.ts';
 import { cycleSeconds } from '../../postgres/steady/cycle.ts';
 import { compressionOf } from '../../postgres/wal/compression.ts';
 import type { Machine, Scenario } from '../../scenario/model.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import type { PageLoad } from './caches.ts';
 import { pagesWithin } from './caches.ts';
 import type { Demand, FileDemand } from './demand.ts';
 import { perSecondOf, sumOf } from './demand.ts';
 import type { Member, Topology } from './topology.ts';
-import { meanSeconds, roundTripSeconds, serverNamed, storageNodesOf } from './topology.ts';
+import { meanSeconds, serverNamed, storageNodesOf } from './topology.ts';
 
 /** Rates are per second. */
 export interface WalEstimate {

@@ -193,11 +193,12 @@ export function withSurvivors(
 export function withPeakAfterLoss(
   survival: Judgement,
   scenario: Scenario,
-  rows: readonly DesignReviewRow[],
+  rows: readonly (DesignReviewRow & { readonly part?: string | null })[],
 ): Judgement {
   const row = rows.find(({ loss, afterwards }) => mustSurvive(scenario, loss) && afterwards?.miss);
   if (!survival.holds || row === undefined) return survival;
-  const reason = `what a lost ${row.loss} leaves cannot carry the peak: ${row.afterwards?.miss}`;
+  const lost = row.part ? `${row.loss} ${row.part}` : `a ${row.loss}`;
+  const reason = `if ${lost} is lost, the rest cannot carry the peak: ${row.afterwards?.miss}`;
   return { ...survival, holds: false, left: null, reason, brokenBy: [row.failure] };
 }
 

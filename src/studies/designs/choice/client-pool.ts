@@ -2,8 +2,9 @@
 
 import { MOST_SESSIONS } from '../../../components/workloads/sessions.ts';
 import type { Scenario } from '../../../scenario/model.ts';
+import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
 import { type Demand, perSecondOf } from '../../estimate/demand.ts';
-import { roundTripSeconds, type Topology } from '../../estimate/topology.ts';
+import type { Topology } from '../../estimate/topology.ts';
 import type { Basis, Demands } from '../basis/basis.ts';
 import type { DesignOptions } from '../options.ts';
 import { primariesIn } from './surviving-state.ts';

@@ -4,16 +4,11 @@ import { daemonsOf } from '../../../components/catalog.ts';
 import { awaitedByManager } from '../../../components/failures/synchronous-choices.ts';
 import { managerOf } from '../../../components/managers/catalog.ts';
 import type { Scenario, Server } from '../../../scenario/model.ts';
+import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import type { Situation } from '../../estimate/server.ts';
-import {
-  type Member,
-  readShareOf,
-  roundTripSeconds,
-  serverNamed,
-  type Topology,
-} from '../../estimate/topology.ts';
+import { type Member, readShareOf, serverNamed, type Topology } from '../../estimate/topology.ts';
 import type { Protection, ReviewRow } from '../../failover/review-row.ts';
 
 export type Loss = Pick<ReviewRow, 'loss' | 'lostServers' | 'method'> & {

@@ -12,7 +12,7 @@ export async function reviewDesigns(
   simulator: Simulator,
   options: DesignOptions & { readonly seed: number },
 ): Promise<Reviewed[]> {
-  const { seed, availability, onStep } = options;
+  const { seed, availability, onStep, utilization } = options;
   const runs = new Map<string, Run>();
   const { designs } = await compareDesigns(reference, simulator, {
     ...options,
@@ -27,7 +27,7 @@ export async function reviewDesigns(
     const named = { name, summary, seed, kind: 'design' } as const;
     if (run) {
       const asked = { ...named, availability: availability !== false, ...(onStep && { onStep }) };
-      const review = await reviewAsWritten(run, simulator, asked);
+      const review = await reviewAsWritten(run, simulator, { ...asked, utilization });
       const ofRuns = review.warningDetails.map(({ code }) => code);
       const ofSizing = warningDetails.filter(
         ({ code }) => code === 'ignored-key' || !ofRuns.includes(code),

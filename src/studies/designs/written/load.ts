@@ -7,6 +7,7 @@ import { SATURATED } from '../../../measure/utilization/resources.ts';
 import type { Warning } from '../../../measure/warnings.ts';
 import type { CheckRequirement } from '../../../run/requirements.ts';
 import { checkedMetrics, isAbout } from '../../../scenario/checks/concerns.ts';
+import type { Run } from '../../../scenario/variants.ts';
 import { type Baseline, baselineOf } from '../../baseline/baseline.ts';
 import { meanLoadOf } from '../../baseline/mean-load.ts';
 import { hasClosedLoop } from '../../baseline/rates.ts';
@@ -48,6 +49,8 @@ import { findSlowBackupLink } from './backup-links.ts';
 import { atWorst, type PeakRuns, runPeak } from './windows.ts';
 
 export interface LoadRuns {
+  /** The baseline at the file's own time of day. */
+  readonly given: Baseline;
   readonly everyJob: EveryJob;
   readonly peaks: readonly PeakRuns[];
   /** The window of each peak. */
@@ -73,11 +76,16 @@ export interface LoadRuns {
 const SHORT_FILE = { transactions: 4000, seconds: 2 };
 
 /** Throws `CannotStudy`. */
-export async function runLoad(given: Baseline, simulator: Simulator): Promise<LoadRuns> {
-  const { run, seed } = given;
-  const everyJob = await withEveryJob(given, simulator, (moved) =>
-    baselineOf(moved, simulator, { seed, samplesBuffers: true }),
-  );
+export async function runLoad(
+  file: Run,
+  simulator: Simulator,
+  { seed, utilization }: { readonly seed: number; readonly utilization?: number | undefined },
+): Promise<LoadRuns> {
+  const baselineFor = (each: Run) =>
+    baselineOf(each, simulator, { seed, samplesBuffers: true, opensConnections: true });
+  const given = await baselineFor(file);
+  const { run } = given;
+  const everyJob = await withEveryJob(given, simulator, baselineFor);
   const { baseline, clocks } = everyJob;
   const first = await inLockstep(simulator, baseline.peaks, (peak, own) =>
     runPeak(baseline, peak, own),
@@ -107,13 +115,16 @@ export async function runLoad(given: Baseline, simulator: Simulator): Promise<Lo
   const billed = wholes[0] ?? (await runMeanLoad(given, simulator)) ?? windows[0];
   if (billed === undefined) throw new Error('a baseline has at least one peak');
   const jobs = await runEveryJob(everyJob, simulator, seed, windows);
-  const margin = marginOf(run, {});
+  // `--utilization` sizes machines, so for given ones it only sets the threshold of a warning.
+  const asked = marginOf(run, utilization === undefined ? {} : { utilization });
+  const margin = { ...asked, isStated: marginOf(run, {}).isStated };
   const overload =
     (await findOverload(windows, margin, seed, simulator)) ??
     jobs.dropped ??
     findSlowBackupLink(billed);
   const loaded = [...windows, ...cycles];
   return {
+    given,
     everyJob,
     peaks,
     windows,
@@ -135,6 +146,8 @@ async function runMeanLoad(baseline: Baseline, simulator: Simulator): Promise<Sa
   return window && conductOne(simulator, { run: window, seed: baseline.seed });
 }
 
+const WITHOUT_RATE = '; clients without a `rate` send as much as they can';
+
 /** Returns why the servers do not carry the load of a peak; null if they do. */
 async function findOverload(
   windows: readonly Sample[],
@@ -146,7 +159,8 @@ async function findOverload(
     const why = unsustained(window) ?? (await findSaturation(simulator, margin, seed, [window]));
     if (why === null) continue;
     const limit = bottleneck(window.run, window.result);
-    return limit && limit.utilization >= SATURATED ? `${why}, limited by ${limit.name}` : why;
+    const where = limit && limit.utilization >= SATURATED ? `, limited by ${limit.name}` : '';
+    return why + where + (hasClosedLoop(window.run.scenario) ? WITHOUT_RATE : '');
   }
   return null;
 }

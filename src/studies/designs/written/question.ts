@@ -49,7 +49,7 @@ function listLinks({ network, hosts }: Scenario): Link[] {
     zones.slice(i).map((other) => ({
       zones: [one.name, other.name],
       regions: [one.region, other.region],
-      roundTrip: roundTripSeconds(network, one.name, other.name),
+      roundTrip: roundTripSeconds({ network }, one.name, other.name),
     })),
   );
 }

@@ -13,7 +13,6 @@ import { valueOfKey } from '../../../scenario/assumptions/stored.ts';
 import { lastingGaps } from '../../../scenario/lint/gaps.ts';
 import { listed } from '../../../scenario/problem.ts';
 import type { Run } from '../../../scenario/variants.ts';
-import { baselineOf } from '../../baseline/baseline.ts';
 import { deriveOrThrow } from '../../experiments/executor.ts';
 import { secondsOf } from '../../failover/range.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
@@ -41,6 +40,8 @@ export interface ReviewOptions extends Pick<ReviewedTopology, 'name' | 'kind' | 
   readonly summary?: string;
   /** False runs no failure, and so leaves out the recovery table. */
   readonly availability?: boolean;
+  /** The value of `--utilization`. */
+  readonly utilization?: number | undefined;
   readonly onStep?: OnStep;
 }
 
@@ -85,10 +86,8 @@ export async function reviewAsWritten(
   const ownSites = regionsOf(scenario).filter((each) => isOwnSite(scenario, each));
   const [region = '', ...otherRegions] = regionsOf(scenario);
   const isOwn = isOnOwnMachines(values) || ownSites.length === 1 + otherRegions.length;
-  const slowest = await withSlowestChoice(run, simulator);
-  const start = { samplesBuffers: true, opensConnections: true };
-  const baseline = await baselineOf(slowest, simulator, { seed, ...start });
-  const load = await runLoad(baseline, simulator);
+  const load = await runLoad(await withSlowestChoice(run, simulator), simulator, options);
+  const baseline = load.given;
 
   const requirements = requirementsOf(scenario);
   const isWorking = load.loaded.some(({ result }) => read(result.metrics).exceeds('latency.count'));

@@ -2,6 +2,7 @@
 
 import { requirementOf } from '../../../run/requirements.ts';
 import type { Server } from '../../../scenario/model.ts';
+import type { Baseline } from '../../baseline/baseline.ts';
 import { hasClosedLoop } from '../../baseline/rates.ts';
 import { calibratedBy, demandAt } from '../../estimate/calibration.ts';
 import { shareOfLimit } from '../../estimate/estimate.ts';
@@ -20,6 +21,7 @@ import { servingKey, successorsAfter } from '../choice/surviving-state.ts';
 import type { DesignReviewRow } from '../result.ts';
 import type { FailureRuns } from './failures.ts';
 import { judgeLoad, type LoadRuns } from './load.ts';
+import { serversOf } from './windows.ts';
 
 /** Returns a row with the state that its loss leaves at one peak. */
 type Judge = (row: DesignReviewRow, successor?: Server) => DesignReviewRow;
@@ -94,10 +96,22 @@ async function judgesOf(load: LoadRuns, simulator: Simulator): Promise<Judge[]> 
     judges.push((row, successor) => {
       const nameOf = (name: string) =>
         successor ? name.replace(`${successor.primary} `, `${successor.name} `) : name;
-      const exact = { ...row, successor: successor?.name };
+      const lostServers = stillLost(row, baseline);
+      const exact = { ...row, lostServers, successor: successor?.name };
       const need = { ...limits, nameOf };
       return withSurvivors(row, { need, peaks: [fitted] }, [unchanged], exact);
     });
   }
   return judges;
+}
+
+/** Leaves out the servers that a repair must replace, because some clients can reach no other. */
+function stillLost({ method, lostServers }: DesignReviewRow, baseline: Baseline): string[] {
+  if (method !== 'repair') return [...lostServers];
+  const topology = topologyFrom(baseline.run);
+  const replaced = [...baseline.run.scenario.workload.clients.keys()]
+    .map((group) => serversOf(group, baseline, topology))
+    .filter((servers) => servers.every((name) => lostServers.includes(name)))
+    .flat();
+  return lostServers.filter((name) => !replaced.includes(name));
 }

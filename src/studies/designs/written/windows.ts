@@ -116,7 +116,11 @@ export async function runPeak(
 }
 
 /** Returns the servers that a group's transactions may reach. */
-function serversOf(group: string, { run, transactions }: Baseline, topology: Topology): string[] {
+export function serversOf(
+  group: string,
+  { run, transactions }: Baseline,
+  topology: Topology,
+): string[] {
   const { standbyReads = 0, standbys = [] } = topology.routes.get(group) ?? {};
   const mix = run.scenario.workload.clients.get(group)?.run ?? [];
   const writes = mix.some(({ transaction }) => transactions.get(transaction)?.writes);
@@ -168,7 +172,7 @@ function settlingSeconds(baseline: Baseline, peak: Peak, paces: readonly Pace[])
     const used = serversOf(name, baseline, topology).flatMap((each) => servers.get(each) ?? []);
     const median = read(peak.result.metrics).value(`clients.${name}.latency.service.p50`);
     // The median hides a distant server that gets few of the transactions.
-    const roundTrips = sumOf(used, (server) => roundTripSeconds(network, zone, server.zone));
+    const roundTrips = sumOf(used, (server) => roundTripSeconds({ network }, zone, server.zone));
     return median === null ? roundTrips : [median, roundTrips];
   });
   return Math.min(LONGEST_SETTLING_SECONDS, SETTLING_LATENCIES * Math.max(0, ...latencies));
