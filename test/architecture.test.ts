@@ -258,6 +258,14 @@ describe('import rules', () => {
     expect(importsOfStudies(SOURCES)).toEqual([]);
   });
 
+  test('the review imports nothing from the search that chooses by it', () => {
+    const imported = SOURCES.filter(({ path }) => path.startsWith('src/studies/review/')).flatMap(
+      importsOf,
+    );
+    expect(imported).toContain('src/studies/verdicts/judge.ts');
+    expect(imported.filter((path) => path.startsWith('src/studies/hardware-search/'))).toEqual([]);
+  });
+
   test('only the executor calls the simulator and the instruments', () => {
     const calls = /\.(?:derive|simulate|measure|takeReading)\(/;
     // A class may have a method of its own under one of these names.

@@ -14,8 +14,8 @@ import {
 import { designRun, outlineOf } from '../../src/studies/designs/choice/outline.ts';
 import { readServer } from '../../src/studies/designs/server-names.ts';
 import { PROFILES } from '../../src/studies/designs/workloads/demand.ts';
-import { marginFor } from '../../src/studies/hardware-search/common/margin.ts';
 import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
+import { marginFor } from '../../src/studies/review/margin.ts';
 
 const GIB = 1024 ** 3;
 const WEB = { workload: 'web', load: 600, reads: 0.8, dataBytes: GIB, region: 'us-east-1' };

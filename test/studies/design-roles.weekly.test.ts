@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { simulate } from '../../src/index.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
-import { withSurvivors } from '../../src/studies/designs/choice/after-loss.ts';
 import { appraise, priced } from '../../src/studies/designs/choice/appraisal.ts';
 import {
   cheapestOffer,
@@ -18,6 +17,7 @@ import { changedNeed } from '../../src/studies/designs/choice/what-if.ts';
 import { partsOf } from '../../src/studies/designs/entries.ts';
 import { Study } from '../../src/studies/designs/study.ts';
 import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
+import { withSurvivors } from '../../src/studies/review/after-loss.ts';
 
 const GIB = 1024 ** 3;
 const SHOP = { workload: 'shop', load: 1000, reads: 0.8, dataBytes: GIB, region: 'us-east-1' };

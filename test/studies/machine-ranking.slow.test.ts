@@ -9,12 +9,12 @@ import { bestOn, cheapestOffer } from '../../src/studies/designs/choice/choose.t
 import { designRun, outlineOf } from '../../src/studies/designs/choice/outline.ts';
 import { sumOf } from '../../src/studies/estimate/demand.ts';
 import { USAGE } from '../../src/studies/hardware-search/candidate.ts';
-import { marginFor } from '../../src/studies/hardware-search/common/margin.ts';
 import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
 import { choiceAsWritten } from '../../src/studies/hardware-search/current.ts';
 import { Evaluator } from '../../src/studies/hardware-search/evaluator.ts';
 import { candidatesOf } from '../../src/studies/hardware-search/pricing.ts';
 import { cheapestOf } from '../../src/studies/hardware-search/search.ts';
+import { marginFor } from '../../src/studies/review/margin.ts';
 import { planSizing } from '../../src/studies/size/plan.ts';
 
 const REGIONS = [

@@ -10,8 +10,8 @@ import { outlineOf } from '../../src/studies/designs/choice/outline.ts';
 import { changedNeed } from '../../src/studies/designs/choice/what-if.ts';
 import { partsOf } from '../../src/studies/designs/entries.ts';
 import { limitOf } from '../../src/studies/estimate/estimate.ts';
-import { marginFor } from '../../src/studies/hardware-search/common/margin.ts';
 import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
+import { marginFor } from '../../src/studies/review/margin.ts';
 
 const WEB = { workload: 'web', load: 2050, reads: 0.8, dataBytes: 200 * 1024 ** 3 };
 /** From a tenth of the load to three times the load, in steps of 4%. */

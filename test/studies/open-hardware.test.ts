@@ -7,10 +7,10 @@ import { GIB } from '../../src/hardware/sizes.ts';
 import { machineOf } from '../../src/scenario/server-machine.ts';
 import { prepareOrThrow } from '../../src/studies/experiments/executor.ts';
 import { withOfferFor } from '../../src/studies/hardware-search/machines.ts';
-import { sizeSectionOf } from '../../src/studies/hardware-search/offers.ts';
 import { chooseOpenHardware } from '../../src/studies/hardware-search/open/choose.ts';
 import { openEntryOf } from '../../src/studies/hardware-search/open/entry.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
+import { sizeSectionOf } from '../../src/studies/review/size-section.ts';
 import { load } from '../scenario/support.ts';
 
 const FILE = `size: {hardware: [reports]}

@@ -10,11 +10,11 @@ import { cheapestOffer } from '../../src/studies/designs/choice/choose.ts';
 import { designRun, outlineOf } from '../../src/studies/designs/choice/outline.ts';
 import { sumOf } from '../../src/studies/estimate/demand.ts';
 import { USAGE } from '../../src/studies/hardware-search/candidate.ts';
-import { marginFor } from '../../src/studies/hardware-search/common/margin.ts';
 import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
 import { familyOf } from '../../src/studies/hardware-search/instance-types.ts';
 import { candidatesOf } from '../../src/studies/hardware-search/pricing.ts';
 import { findUnfitness } from '../../src/studies/hardware-search/unfit.ts';
+import { marginFor } from '../../src/studies/review/margin.ts';
 import { planSizing } from '../../src/studies/size/plan.ts';
 import { choicesOf } from '../../src/studies/size/space.ts';
 

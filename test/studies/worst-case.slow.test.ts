@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { loadScenario } from '../../src/index.ts';
 import { harmSentences } from '../../src/report/drill/failure-wording.ts';
-import { reviewFile } from '../../src/studies/designs/written/review.ts';
+import { reviewFile } from '../../src/studies/designs/written/file.ts';
 import { drill } from '../../src/studies/drill/drill.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 

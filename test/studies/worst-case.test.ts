@@ -9,8 +9,8 @@ import {
 } from '../../src/components/failures/catalog.ts';
 import { synchronousChoices } from '../../src/components/failures/synchronous-choices.ts';
 import { loadScenario } from '../../src/index.ts';
-import { siteLossOf, siteWith } from '../../src/studies/designs/sites.ts';
 import { isReviewed } from '../../src/studies/failover/review.ts';
+import { siteLossOf, siteWith } from '../../src/studies/review/sites.ts';
 import { copyOf } from '../../src/studies/values.ts';
 
 const network = {

@@ -1,8 +1,8 @@
 /** The sentences under the table of a design review: the state after a loss, and the sources. */
 
-import type { DesignReviewRow } from '../../studies/designs/result.ts';
 import { type BuiltDesign, findRow } from '../../studies/designs/winners.ts';
 import type { Protection, ReviewedLoss } from '../../studies/failover/review-row.ts';
+import type { DesignReviewRow } from '../../studies/review/result.ts';
 import { listed } from '../drill/wording.ts';
 import { milliseconds } from './cells.ts';
 import { formatLimit } from './review.ts';

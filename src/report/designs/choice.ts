@@ -9,7 +9,7 @@ import {
 } from '../../kernel/format.ts';
 import type { DesignComparison, MachineOption, TodaysRow } from '../../studies/designs/result.ts';
 import type { BuiltDesign } from '../../studies/designs/winners.ts';
-import { ROUNDING, RUN_TOLERANCE } from '../../studies/hardware-search/common/margin.ts';
+import { ROUNDING, RUN_TOLERANCE } from '../../studies/review/margin.ts';
 import { dollars, milliseconds, NO_FIGURE, roughLoad, sourceText } from './cells.ts';
 import type { Rows } from './table.ts';
 

@@ -8,9 +8,9 @@ import { formatWhole } from '../../kernel/format.ts';
 import { parseStandbyNames, priorityOf } from '../../replication/standby-names.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
-import { serverMachineName } from '../../studies/designs/choice/neighbours.ts';
 import type { DesignFigures } from '../../studies/designs/result.ts';
 import { isCoordinator } from '../../studies/experiments/instruments/transaction-meter.ts';
+import { serverMachineName } from '../../studies/review/labels.ts';
 import { type Topology, type TopologyNode, topologyOf } from '../topology/topology.ts';
 
 /** The `sync_state` of pg_stat_replication: commits wait for this standby, or for any of some. */

@@ -1,12 +1,7 @@
 /** The table for a design review, which says how one design recovers from each permanent loss. */
 
 import { formatBytes, formatPercent } from '../../kernel/format.ts';
-import type {
-  DesignComparison,
-  DesignFigures,
-  DesignReviewRow,
-  RequiredSurvival,
-} from '../../studies/designs/result.ts';
+import type { DesignComparison, DesignFigures } from '../../studies/designs/result.ts';
 import { type BuiltDesign, findRow, isBuilt, leadersOf } from '../../studies/designs/winners.ts';
 import type {
   FigureBasis,
@@ -15,6 +10,7 @@ import type {
   ReviewedLoss,
   ReviewRow,
 } from '../../studies/failover/review-row.ts';
+import type { DesignReviewRow, RequiredSurvival } from '../../studies/review/result.ts';
 import { worstSeconds } from '../../studies/verdicts/objectives.ts';
 import { listCovered } from '../../studies/verdicts/survival.ts';
 import { onlyWithSpare } from '../drill/spare.ts';

@@ -1,7 +1,7 @@
 /** The tables that have a row for each design. The first row of each is its header. */
 
 import { formatPercent, formatPercentDown, significant } from '../../kernel/format.ts';
-import type { DesignComparison, DesignFigures, Latency } from '../../studies/designs/result.ts';
+import type { DesignComparison, DesignFigures } from '../../studies/designs/result.ts';
 import {
   type BuiltDesign,
   byAvailability,
@@ -9,6 +9,7 @@ import {
   isBuilt,
 } from '../../studies/designs/winners.ts';
 import type { ReviewRow } from '../../studies/failover/review-row.ts';
+import type { Latency } from '../../studies/review/result.ts';
 import { NO_VERDICT } from '../answer/slowed-statements.ts';
 import { availabilityConditions } from '../drill/spare.ts';
 import { availabilityText } from '../drill/wording.ts';

@@ -3,7 +3,6 @@
 import { wiringOf } from '../../components/wiring/apply.ts';
 import { cloudOf } from '../../hardware/presets/clouds.ts';
 import { significant } from '../../kernel/format.ts';
-import { toSeconds } from '../../kernel/time.ts';
 import { isPoorMatch } from '../../measure/match.ts';
 import { assumedFields } from '../../run/assumptions.ts';
 import { matchField } from '../../run/match-warnings.ts';
@@ -14,6 +13,7 @@ import { USAGE } from '../hardware-search/candidate.ts';
 import type { HardwareEstimate } from '../hardware-search/choice.ts';
 import { inLockstep } from '../lockstep.ts';
 import { openEndedStages } from '../progress.ts';
+import { survivalIn } from '../review/after-loss.ts';
 import type { Changes, Simulator } from '../simulator.ts';
 import { copyOf } from '../values.ts';
 import { varyAssumptions, varyLoad } from './advice/outlook.ts';
@@ -35,7 +35,7 @@ import { isOwnDesign } from './machine.ts';
 import type { DesignOptions } from './options.ts';
 import { listDesigns, sitesIn } from './own-designs.ts';
 import { findNearest, isAllowed, type Preferences } from './recommendation.ts';
-import type { ComparedDesign, DesignComparison, RequiredSurvival } from './result.ts';
+import type { ComparedDesign, DesignComparison } from './result.ts';
 import { assumeSites } from './sites.ts';
 import { type Entry, Study } from './study.ts';
 import { todaysRow, withMeasured } from './today/server.ts';
@@ -208,12 +208,6 @@ async function doubtsOf(
     guesses: await listGuesses(study, entries, best.result, preferences),
     ...common,
   };
-}
-
-export function survivalIn({ scenario }: Run): RequiredSurvival | null {
-  if (!scenario.drill?.survive) return null;
-  const { loss, rto, rpo } = scenario.drill.survive;
-  return { loss, rto: rto && toSeconds(rto), rpo: rpo && toSeconds(rpo) };
 }
 
 /**

@@ -8,7 +8,7 @@ import type { Values } from '../../components/wiring/values.ts';
 import { findInstance } from '../../hardware/presets/instances.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { regionsOf } from '../failover/region-loss.ts';
-import type { Margin } from '../hardware-search/common/margin.ts';
+import type { Margin } from '../review/margin.ts';
 import type { Simulator } from '../simulator.ts';
 import { CannotStudy, problemsText } from '../simulator.ts';
 import type { Basis } from './basis/basis.ts';

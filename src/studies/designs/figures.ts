@@ -21,23 +21,25 @@ import { simulatedIn } from '../estimate/correction.ts';
 import { limitOf } from '../estimate/estimate.ts';
 import { secondsOf } from '../failover/range.ts';
 import { regionsOf } from '../failover/region-loss.ts';
-import { peakTarget } from '../hardware-search/common/margin.ts';
-import { isSteady } from '../hardware-search/implied.ts';
-import { diskLabel } from '../hardware-search/labels.ts';
-import type { Sample } from '../simulator.ts';
+import { withPeakAfterLoss, withSurvivors } from '../review/after-loss.ts';
+import { diskLabel, machineName } from '../review/labels.ts';
+import type { LatencyKind } from '../review/latency.ts';
+import { latencyOf } from '../review/latency.ts';
+import { peakTarget } from '../review/margin.ts';
+import type { DesignReviewRow, Latency } from '../review/result.ts';
+import { describeChecks, verdictOf } from '../review/verdict.ts';
 import { copyOf, differences } from '../values.ts';
 import { withGaps } from '../verdicts/gaps.ts';
 import {
+  isSteady,
   type Judgement,
   judge,
   missedOf,
   setAside,
   undecided,
-  undecidedOf,
 } from '../verdicts/judge.ts';
 import { bottleneck, utilizations } from '../verdicts/utilization.ts';
 import type { Basis } from './basis/basis.ts';
-import { withPeakAfterLoss, withSurvivors } from './choice/after-loss.ts';
 import type { Priced } from './choice/appraisal.ts';
 import { daysOfSpace } from './choice/cautions.ts';
 import { cheapestOffer, diskOf } from './choice/choose.ts';
@@ -45,14 +47,12 @@ import type { Confirmed } from './choice/confirm.ts';
 import { hasMargin } from './choice/confirm.ts';
 import { hasPooler } from './choice/connections.ts';
 import { measuredDiskShare } from './choice/measured-iops.ts';
-import { machineName } from './choice/neighbours.ts';
 import { healthyState, simulatedStates } from './choice/surviving-run.ts';
 import { vendorOf } from './cloud.ts';
 import { replicasOf } from './entries.ts';
 import type { DesignFailures } from './failures/types.ts';
 import { loadLimit } from './limits.ts';
-import { describeChecks } from './misses.ts';
-import type { ComparedDesign, DesignFigures, DesignReviewRow, Latency } from './result.ts';
+import type { ComparedDesign, DesignFigures } from './result.ts';
 import { estimatedTradeOffs, measuredTradeOffs } from './trade-offs.ts';
 import { typicallyMisses } from './winners.ts';
 
@@ -193,16 +193,6 @@ function overloadIn({ overload, windows, corrected: { need, shortfall } }: Confi
   return ofLargest ?? (full ? `${overload}, limited by ${full.name}` : overload);
 }
 
-export function verdictOf(overload: string | null, checks: readonly Judgement[]) {
-  const [missed, open] = [missedOf(checks), undecidedOf(checks)];
-  if (overload !== null)
-    return { status: 'overloaded', reason: `does not carry the load: ${overload}` } as const;
-  if (missed.length > 0)
-    return { status: 'misses', reason: `misses ${describeChecks(missed)}` } as const;
-  if (open.length === 0) return { status: 'meets', reason: null } as const;
-  return { status: 'undecided', reason: `undecided: ${describeChecks(open)}` } as const;
-}
-
 function estimatedFigures(chosen: Priced, basis: Basis) {
   const { scenario, machine, peaks, busiest, bill } = chosen;
   const { parts, topology } = chosen.need.outline;
@@ -296,8 +286,6 @@ function headroomIn({ windows }: Confirmed, estimated: Headroom): Headroom {
   return { headroom, busiest };
 }
 
-export type LatencyKind = 'read' | 'write' | 'all';
-
 function latencyFigures(
   scenario: Scenario,
   of: (kind: LatencyKind) => Latency | null,
@@ -307,27 +295,6 @@ function latencyFigures(
     writeLatency: of('write'),
     ...(hasGuessedSplit(scenario) && { unsplitLatency: of('all') }),
   };
-}
-
-/** Names the distribution of a latency, of all clients or of one group. */
-export function latencyMetric(kind: LatencyKind, group?: string): string {
-  const scope = group === undefined ? '' : `clients.${group}.`;
-  return kind === 'all' ? `${scope}latency` : `${scope}latency.${kind}`;
-}
-
-/** Returns the latency at the peak where its tail is longest, of all clients or of one group. */
-export function latencyOf(
-  windows: readonly Sample[],
-  kind: LatencyKind,
-  group?: string,
-): Latency | null {
-  const all = windows.flatMap(({ result }) => {
-    const [p50, p99] = ['p50', 'p99'].map((p) =>
-      read(result.metrics).value(`${latencyMetric(kind, group)}.${p}`),
-    );
-    return p50 === null ? [] : [{ p50: p50!, p99: p99! }];
-  });
-  return all.sort((a, b) => b.p99 - a.p99)[0] ?? null;
 }
 
 /**

@@ -8,6 +8,7 @@ import { MIB } from '../../hardware/sizes.ts';
 import { formatBytes, formatNumber, significant } from '../../kernel/format.ts';
 import { writeRoughDuration, writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { siteLossOf } from '../review/sites.ts';
 import { type Application, applicationScenario, type Defaulted } from './application.ts';
 import { impliedCloud } from './cloud.ts';
 import { refusalOf } from './entries.ts';
@@ -31,7 +32,6 @@ import {
   type Read,
   SIZES,
 } from './question.ts';
-import { siteLossOf } from './sites.ts';
 import { type Derivation, deriveFromServer } from './today/derivation.ts';
 import type { FittedServer, TodaysServer } from './today/server.ts';
 import { inferService, serverOn } from './today/service.ts';

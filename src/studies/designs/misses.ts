@@ -46,7 +46,3 @@ export function listRegionMisses(
   });
   return missedOf(judged);
 }
-
-export function describeChecks(checks: readonly Judgement[]): string {
-  return checks.map(({ text, reason }) => (reason ? `${text} (${reason})` : text)).join(' and ');
-}

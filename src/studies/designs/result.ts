@@ -5,13 +5,17 @@ import type { Sites } from '../../components/wiring/sites.ts';
 import type { Values } from '../../components/wiring/values.ts';
 import type { Weight } from '../../components/workloads/workload.ts';
 import type { Matched } from '../../measure/match.ts';
-import type { RunResult } from '../../measure/result.ts';
 import type { Warned, Warning } from '../../measure/warnings.ts';
 import type { Assumed } from '../../run/assumptions.ts';
 import type { Availability } from '../failover/availability.ts';
-import type { Range } from '../failover/range.ts';
 import type { DrilledFailure } from '../failover/result.ts';
-import type { Protection, ReviewRow } from '../failover/review-row.ts';
+import type {
+  DesignReviewRow,
+  Latency,
+  MachineFigures,
+  RequiredSurvival,
+  TopologyFigures,
+} from '../review/result.ts';
 import type { Judgement } from '../verdicts/judge.ts';
 import type { Application } from './application.ts';
 import type { Purchase } from './purchase/result.ts';
@@ -348,11 +352,6 @@ export interface ComparedDesign {
   readonly scenario: Values | null;
 }
 
-export interface Latency {
-  readonly p50: number;
-  readonly p99: number;
-}
-
 /** The loss of the primary's region, as a drill reports it. */
 export interface RegionLoss
   extends Pick<DrilledFailure, 'recovery' | 'lostCommits' | 'lostSeconds' | 'hasSplitBrain'> {
@@ -364,48 +363,7 @@ export interface RegionLoss
   readonly checks: readonly Judgement[];
 }
 
-/** A row of the design review, with the capacity that is left after the recovery. */
-export interface DesignReviewRow extends ReviewRow {
-  /** Whether what is left meets the requirements at the peak. All three are null if nothing is. */
-  readonly carriesPeak: boolean | null;
-  /** The CPU utilization of the busiest remaining server at the peak. */
-  readonly cpuUtilization: number | null;
-  readonly afterwards: {
-    /** `unchanged`: the clients' paths are as before, so the run without a failure decides. */
-    readonly basis: 'simulated' | 'unchanged' | 'calculated';
-    /** Why the peak is not carried; null if it is. */
-    readonly miss: string | null;
-    readonly isSaturated: boolean;
-    /** The latency from where the application runs; null if it has no bound. */
-    readonly p99: number | null;
-    /** Set if that exceeds the default limit, which is no miss. */
-    readonly isSlow?: true;
-    /** The protections that are gone until the repair. */
-    readonly lacks: readonly Protection[];
-  } | null;
-}
-
-/** The permanent loss that every design must survive, and the limits on the recovery. */
-export interface RequiredSurvival {
-  readonly loss: 'host' | 'zone' | 'region';
-  readonly rto: number | null;
-  readonly rpo: number | null;
-}
-
-export interface DesignFigures {
-  readonly servers: number;
-  /** An instance type, or vCPUs and memory where the service sells those. */
-  readonly machine: string;
-  readonly vcpus: number;
-  readonly memoryBytes: number;
-  /** Null if the service has its own storage. */
-  readonly disk: string | null;
-  /** The primary's region, which is not the question's if the vendor has none there. */
-  readonly region: string;
-  /** The vendor of its servers: a cloud such as `aws`, a third party such as `neon`, or `own`. */
-  readonly cloud: string;
-  /** The other regions that have a server. */
-  readonly otherRegions: readonly string[];
+export interface DesignFigures extends TopologyFigures, MachineFigures {
   /** Whether the machine may use more than a baseline share of its CPU only for a while. */
   readonly isBurstable: boolean;
   /** The p99 at the peak in seconds, if a named machine exceeds the default latency limit. */
@@ -436,15 +394,10 @@ export interface DesignFigures {
   readonly poolerHosts: number;
   /** Whether the hardware carries the load with the margin. */
   readonly hasMargin: boolean;
-  /** At the peak, of the busiest server's CPU and disk. */
-  readonly cpuUtilization: number;
-  readonly diskUtilization: number;
   /** The estimated share of page accesses that need no read from storage. */
   readonly hitRatio: number;
   /** At the mean load; null if the data does not grow, or the storage grows with it. */
   readonly daysUntilFull: number | null;
-  readonly readLatency: Latency | null;
-  readonly writeLatency: Latency | null;
   /** The latency of all transactions, if an import only guessed which of them write. */
   readonly unsplitLatency?: Latency | null;
   /** The mean wait of a commit for its flush and its standbys; null if nothing writes. */
@@ -475,17 +428,10 @@ export interface DesignFigures {
   readonly regionLoss: RegionLoss | null;
   /** In the order of `REVIEWED_LOSSES`. A design without a standby has no row `replica`. */
   readonly review: readonly DesignReviewRow[];
-  /** The time until a person responds to a failure. */
-  readonly responseTime: Range;
-  /** Set if the user has given that time. */
-  readonly isResponseGiven?: true;
-  readonly hasBackups: boolean;
   /** The other region to which the backups are copied, if any. */
   readonly backupRegion: string | null;
   /** How far back a restore can reach; null without backups. */
   readonly backupRetention: number | null;
-  readonly monthly: number | null;
-  readonly bill: NonNullable<RunResult['bill']>;
   /** The machines that were simulated to find this one. */
   readonly trials: number;
 }

@@ -1,23 +1,13 @@
 /** The user's own sites: their number and distance, their zones, and what is assumed of them. */
-import { isOnOwnMachines } from '../../components/wiring/own-prices.ts';
 import type { Sites } from '../../components/wiring/sites.ts';
 import { significant } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
-import { isOwnSite } from '../../run/billing/own-sites.ts';
 import { type Assumption, assumption } from '../../scenario/assumptions/catalog.ts';
 import { SAME_REGION, SAME_ZONE } from '../../scenario/resolve/network.ts';
-import { firstPrimaryServer } from '../../scenario/resolve/servers.ts';
 import { parseCount, parseDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 
 type Read = { ok: true; value: number } | { ok: false; why: string };
-
-interface Site {
-  readonly name: string;
-  /** The kind of loss that takes it away. */
-  readonly loss: 'zone' | 'region';
-  readonly zones: readonly string[];
-}
 
 /** No design uses more. */
 export const MOST_SITES = 3;
@@ -45,30 +35,6 @@ export function readDistance(text: string): Read {
   if (value > 0 && value <= LONGEST_ROUND_TRIP) return { ok: true, value };
   const why = 'expected a distance such as 40km or 25mi, or a round trip up to 300ms, such as 3ms';
   return { ok: false, why };
-}
-
-/**
- * Returns the user's own site to which a zone belongs; null in a cloud. A file has its sites as
- * regions, and a built-in design has them as zones.
- */
-function ownSiteOf({ scenario, values }: Run, zone: string): Site | null {
-  const all = [...scenario.network.zones.values()];
-  const region = scenario.network.zones.get(zone)?.region;
-  if (region === undefined || !isOwnSite(scenario, region)) return null;
-  if (isOnOwnMachines(values)) return { name: zone, loss: 'zone', zones: [zone] };
-  const zones = all.filter((each) => each.region === region).map(({ name }) => name);
-  return { name: region, loss: 'region', zones };
-}
-
-/** Returns the loss that `--survive site` means: a zone, unless a file has its own sites. */
-export function siteLossOf(run?: Run): Site['loss'] {
-  return (run && ownSiteOf(run, firstPrimaryServer(run.scenario.servers).zone)?.loss) ?? 'zone';
-}
-
-/** Returns the name of the user's own site that consists of these zones; null if none does. */
-export function siteWith(run: Run, zones: readonly string[]): string | null {
-  const site = ownSiteOf(run, zones[0] ?? '');
-  return site?.zones.length === zones.length ? site.name : null;
 }
 
 /** Whether an assumption is about the prices of a cloud's machines. */

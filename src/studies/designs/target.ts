@@ -3,8 +3,8 @@
 import { pow } from '../../kernel/arithmetic.ts';
 import { significant } from '../../kernel/format.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { type Margin, marginFor, USUAL_CPU_TARGET } from '../hardware-search/common/margin.ts';
-import { sizeSectionOf } from '../hardware-search/offers.ts';
+import { type Margin, marginFor, USUAL_CPU_TARGET } from '../review/margin.ts';
+import { sizeSectionOf } from '../review/size-section.ts';
 import type { DesignOptions } from './options.ts';
 
 /**

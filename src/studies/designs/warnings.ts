@@ -1,14 +1,14 @@
 /** Collects the warnings of a comparison's designs. */
 
-import { quotedName } from '../../measure/names.ts';
 import type { Warning } from '../../measure/warnings.ts';
 import { codedWarnings, warnIf } from '../../measure/warnings.ts';
 import { pathOfOption } from '../../scenario/document/overrides.ts';
 import { listed } from '../../scenario/problem.ts';
 import { partialCycleWarnings } from '../baseline/confirmation.ts';
 import { eventWarnings } from '../hardware-search/common/deciding-events.ts';
-import { untestedJobWarnings } from '../hardware-search/common/every-job.ts';
 import { ignoredOpenEntry } from '../hardware-search/open/entry.ts';
+import { untestedJobWarnings } from '../review/every-job.ts';
+import { ALLOWED_FOR, warningsByName } from '../review/warnings.ts';
 import { noiseWarnings } from '../verdicts/seeds.ts';
 import type { Basis } from './basis/basis.ts';
 import { orderOf } from './choice/appraisal.ts';
@@ -21,15 +21,6 @@ import { decidingInputs } from './failures/key.ts';
 import type { Examined } from './figures.ts';
 import type { ComparedDesign } from './result.ts';
 import { isBuilt } from './winners.ts';
-
-/** Warnings of a short run that the comparison allows for itself. */
-export const ALLOWED_FOR = [
-  'before-checkpoint',
-  'partial-cycle',
-  'estimated-write-back',
-  'unused-definition',
-  'unmeasured-metric',
-];
 
 /** Returns the warnings about one design: those of the comparison, and then those of its runs. */
 export function warningsOn(examined: Examined, basis: Basis): Warning[] {
@@ -58,27 +49,6 @@ export function warningsOn(examined: Examined, basis: Basis): Warning[] {
 
 export function warningsOf(designs: readonly ComparedDesign[]): Warning[] {
   return warningsByName(designs.filter(isBuilt));
-}
-
-/** Gives each warning once, after the designs that it concerns unless it concerns all. */
-export function warningsByName(
-  built: readonly Pick<ComparedDesign, 'name' | 'warningDetails'>[],
-): Warning[] {
-  const all = built.flatMap(({ name, warningDetails }) =>
-    warningDetails.map((warning) => ({ name, warning })),
-  );
-  const byText = new Map<string, { warning: Warning; names: string[] }>();
-  for (const { name, warning } of all) {
-    const { names = [] } = byText.get(warning.text) ?? {};
-    byText.set(warning.text, { warning, names: [...new Set([...names, name])] });
-  }
-  return [...byText.values()].map(({ warning, names }) => {
-    const isNamed = warning.text.startsWith(`${names.join(', ')}: `);
-    const prefix = `${names.map(quotedName).join(', ')}: `;
-    const isOfAll = names.length === built.length && built.length > 1;
-    const text = isOfAll || isNamed ? warning.text : prefix + warning.text;
-    return { ...warning, text };
-  });
 }
 
 /** Names each `--set` that the design drops, or that its estimated failures leave out. */

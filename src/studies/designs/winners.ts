@@ -1,8 +1,9 @@
 /** Selects and ranks the designs of a comparison. */
 
 import type { ReviewedLoss } from '../failover/review-row.ts';
+import type { DesignReviewRow } from '../review/result.ts';
 import { type Judgement, undecidedOf } from '../verdicts/judge.ts';
-import type { ComparedDesign, DesignComparison, DesignFigures, DesignReviewRow } from './result.ts';
+import type { ComparedDesign, DesignComparison, DesignFigures } from './result.ts';
 
 export type BuiltDesign = ComparedDesign & { readonly figures: DesignFigures };
 

@@ -1,9 +1,11 @@
 /** Applies a scenario's latency limits to an estimate. It guides a search, and passes nothing. */
 
 import type { ResourceKind } from '../../measure/utilization/resources.ts';
+import { SATURATED } from '../../measure/utilization/resources.ts';
 import { isGuessedMetric } from '../../run/judge/guessed-grouping.ts';
 import { type Comparison, evaluate } from '../../scenario/checks/expression.ts';
 import { shortfallOf } from '../verdicts/noise.ts';
+import { loadOf } from './demand.ts';
 import type { Estimate } from './estimate.ts';
 import { mixedLatency } from './latency.ts';
 
@@ -70,4 +72,25 @@ export function estimatedLatencies({ latency, latencies, sent }: Estimate): Map<
       metrics.set(`${prefix}.${statistic}`, mix.mean + depth * (mix.p99 - mix.mean));
   }
   return metrics;
+}
+
+export function worstOf(all: readonly Shortfall[]): Shortfall | null {
+  return all.reduce<Shortfall | null>((a, b) => (a && a.factor >= b.factor ? a : b), null);
+}
+
+/** Returns the limits on latency that an estimate misses. */
+export function missesIn(
+  {
+    checks,
+    latencyFactors,
+  }: { checks: readonly Comparison[]; latencyFactors: ReadonlyMap<string, number> },
+  found: Estimate,
+): Shortfall[] {
+  const missed = latencyMisses(checks, found, latencyFactors);
+  // By Little's law, slow transactions occupy all sessions, and arrivals then queue for one.
+  const { demand } = found.situation;
+  const occupied = (loadOf(demand) * (found.latency.all?.mean ?? 0)) / demand.sessions;
+  if (!(occupied > SATURATED)) return missed;
+  const text = `${Math.round(demand.sessions)} connections are too few for transactions this slow`;
+  return [...missed, { kind: 'latency', factor: occupied / SATURATED, text }];
 }

@@ -7,11 +7,18 @@ import { requirementOf } from '../../run/requirements.ts';
 import { isAbout } from '../../scenario/checks/concerns.ts';
 import type { Comparison } from '../../scenario/checks/expression.ts';
 import type { Sample } from '../simulator.ts';
-import { type Evidence, isFloor, type Judgement, judge } from '../verdicts/judge.ts';
+import {
+  type Evidence,
+  isAboutFailure,
+  isFloor,
+  isSteady,
+  type Judgement,
+  judge,
+} from '../verdicts/judge.ts';
 import { droppedLoadOf, unsustained } from '../verdicts/overload.ts';
 import { diskDemand } from '../verdicts/utilization.ts';
 import type { LoadFigures } from './choice.ts';
-import { isAboutFailure, isOpenLoop, isSteady, SUSTAINED } from './implied.ts';
+import { isOpenLoop, SUSTAINED } from './implied.ts';
 import type { Plan } from './plan.ts';
 
 function judgeAll(checks: readonly Comparison[], evidence: Evidence): Judgement[] {

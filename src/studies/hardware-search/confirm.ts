@@ -7,9 +7,10 @@ import { toSeconds } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
 import { CONFIRMATION_WORK, coverageOf, steadyRun } from '../baseline/confirmation.ts';
 import { prepare } from '../experiments/executor.ts';
+import { jobsText, runWithJobs, wholeLoadOf } from '../review/jobs.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { CannotStudy, type Derived, type Sample } from '../simulator.ts';
-import { acrossSeeds, isLeftOpen, missedOf, undecidedOf } from '../verdicts/judge.ts';
+import { acrossSeeds, isLeftOpen, isSteady, missedOf, undecidedOf } from '../verdicts/judge.ts';
 import { isWithinNoise, otherSeeds } from '../verdicts/noise.ts';
 import {
   byCheck,
@@ -29,10 +30,8 @@ import {
   withObserved,
 } from './checks.ts';
 import { eventsBehind } from './common/deciding-events.ts';
-import { jobsText, runWithJobs, wholeLoadOf } from './common/jobs.ts';
 import { hasNoticeableUsage } from './costs.ts';
 import type { Evaluator } from './evaluator.ts';
-import { isSteady } from './implied.ts';
 import { deriveChoice, type Plan } from './plan.ts';
 
 /** A cycle may cost this many screening runs, or `LEAST_WORK` CPU seconds if that is more. */

@@ -9,7 +9,7 @@ import type { Derived } from '../simulator.ts';
 import { CannotStudy, problemsText, type Sample, type Simulator } from '../simulator.ts';
 import type { Judgement } from '../verdicts/judge.ts';
 import { missedOf } from '../verdicts/judge.ts';
-import { worstShortfall } from '../verdicts/noise.ts';
+import { NEAR_MISS, worstShortfall } from '../verdicts/noise.ts';
 import { type Candidate, decide, fail } from './candidate.ts';
 import {
   failureResults,
@@ -20,7 +20,6 @@ import {
 } from './checks.ts';
 import { topologyOf } from './choice.ts';
 import { eventsBehind } from './common/deciding-events.ts';
-import { NEAR_MISS } from './common/margin.ts';
 import { Forecasts } from './forecasts.ts';
 import { deriveChoice, type Plan } from './plan.ts';
 

@@ -1,9 +1,9 @@
 /** Names the candidate that the estimator expects to be the cheapest with the margin. */
 
 import { missesLatency } from '../estimate/checks.ts';
+import { excessesOver } from '../review/margin.ts';
 import { type Candidate, isAlive, setupOf } from './candidate.ts';
 import type { LikelyHardware } from './choice.ts';
-import { excessesOver } from './common/margin.ts';
 import { byCost } from './costs.ts';
 import type { Evaluator } from './evaluator.ts';
 import { Forecasts } from './forecasts.ts';

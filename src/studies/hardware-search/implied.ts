@@ -3,12 +3,12 @@
 import { significant } from '../../kernel/format.ts';
 import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
-import { scopeOf } from '../../run/check-scope.ts';
 import { isGuessedCheck } from '../../run/judge/guessed-grouping.ts';
 import { checkedMetrics, isAbout, overAllClients } from '../../scenario/checks/concerns.ts';
 import { type Comparison, parseComparison } from '../../scenario/checks/expression.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { isClosedLoop } from '../baseline/rates.ts';
+import { isAboutFailure } from '../verdicts/judge.ts';
 import { rejectionsIn } from '../verdicts/overload.ts';
 import type { SearchRequirement } from './choice.ts';
 
@@ -18,15 +18,6 @@ export const SUSTAINED = 'a sustainable load';
 const DEFAULT_P99_MS = 50;
 /** A candidate may complete this share of the load; arrivals vary from run to run. */
 const KEEPS_UP = 0.9;
-
-export function isAboutFailure(check: Comparison): boolean {
-  return scopeOf(check) === 'faults';
-}
-
-/** Whether a short run without faults can judge the check. */
-export function isSteady(check: Comparison): boolean {
-  return scopeOf(check) === 'window' && !isAbout(check, 'cost');
-}
 
 export function limitsLoss({ slo }: Scenario): boolean {
   return slo.some((check) => isAbout(check, 'loss'));

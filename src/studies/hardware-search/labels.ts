@@ -1,8 +1,10 @@
 /** Names candidates and their disks. */
+
 import { findInstance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import { writeSize } from '../../scenario/units.ts';
-import type { Choice, DiskChoice } from './choice.ts';
+import { diskLabel } from '../review/labels.ts';
+import type { Choice } from './choice.ts';
 import { type Current, hostingFor } from './current.ts';
 
 export function standbysText(count: number): string {
@@ -41,11 +43,3 @@ const COMMITS = {
   on: 'sync',
   remote_apply: 'remote_apply',
 };
-
-export function diskLabel({ kind, iops, bytesPerSecond, bytes }: DiskChoice): string {
-  const throughput = bytesPerSecond !== null && iops === null && `${bytesPerSecond / MIB}MB/s`;
-  const requests = iops !== null && `${iops % 1000 === 0 ? `${iops / 1000}k` : iops} IOPS`;
-  return [kind, bytes !== null && writeSize(bytes, MIB), requests, throughput]
-    .filter(Boolean)
-    .join(' ');
-}

@@ -1,13 +1,13 @@
 /** Lists the disks with which a search tries an instance type. */
 
-import { SERVICES, serviceNamed } from '../../components/services/catalog.ts';
+import { serviceNamed } from '../../components/services/catalog.ts';
 import type { Hosting } from '../../components/wiring/rules.ts';
 import { findDisk } from '../../hardware/presets/disks.ts';
 import type { Instance } from '../../hardware/presets/instances.ts';
 import { GIB, MIB } from '../../hardware/sizes.ts';
 import { type Assumption, assumption } from '../../scenario/assumptions/catalog.ts';
 import { valueOfKey } from '../../scenario/assumptions/stored.ts';
-import { type SizeSection, sizeSection } from '../../scenario/schema/size.ts';
+import type { SizeSection } from '../../scenario/schema/size.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Choice, DiskChoice } from './choice.ts';
 import { type Current, hasDisk } from './current.ts';
@@ -17,20 +17,6 @@ export type Offer = Pick<Choice, 'instance' | 'disk'>;
 
 /** The default of `size.growth_days`. */
 export const GROWTH_DAYS = 90;
-
-const parseSection = (size: unknown) => sizeSection(SERVICES.map(({ name }) => name)).parse(size);
-
-/** Returns the choices and margins of the `size` section. `size.hardware` is neither. */
-export function sizeSectionOf({ size }: Run['values']): SizeSection | null {
-  if (size === undefined) return null;
-  const { hardware, ...section } = parseSection(size);
-  return hardware && Object.keys(section).length === 0 ? null : section;
-}
-
-/** Returns the names in `size.hardware`. */
-export function openEntryNames({ size }: Run['values']): readonly string[] {
-  return size === undefined ? [] : (parseSection(size).hardware ?? []);
-}
 
 export function growthAssumptions({ values }: Run): Assumption[] {
   const key = 'size.growth_days';

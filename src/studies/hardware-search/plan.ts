@@ -17,16 +17,16 @@ import type { Demand } from '../estimate/demand.ts';
 import type { Estimate } from '../estimate/estimate.ts';
 import { topologyFrom } from '../estimate/topology.ts';
 import { deriveOrThrow, prepare } from '../experiments/executor.ts';
+import { costOfWhole, MOST_WHOLE_WORK } from '../review/jobs.ts';
+import { type Margin, marginFor } from '../review/margin.ts';
+import { sizeSectionOf } from '../review/size-section.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { spendCredits } from '../shortcuts/start.ts';
 import type { Changes, Derived, Sample, Simulator } from '../simulator.ts';
 import { edited, removing } from '../values.ts';
 import type { Choice, SearchRequirement } from './choice.ts';
-import { costOfWhole, MOST_WHOLE_WORK } from './common/jobs.ts';
-import { type Margin, marginFor } from './common/margin.ts';
 import { type Current, currentOf, hardwareFor } from './current.ts';
 import { comparisonsOf, impliedChecks, SUSTAINED, statedRequirements } from './implied.ts';
-import { sizeSectionOf } from './offers.ts';
 
 /** A run of the whole scenario is at least this many times as long as a screening run. */
 const CONFIRMATION_FACTOR = 4;

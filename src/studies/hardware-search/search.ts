@@ -1,8 +1,8 @@
 /** Gives the search for a machine the candidates of `size`, with a margin or without one. */
 
+import { NEAR_MISS } from '../verdicts/noise.ts';
 import { type Candidate, decide, isAlive } from './candidate.ts';
 import { type Machines, type Standing, searchMachine } from './common/machine-search.ts';
-import { NEAR_MISS } from './common/margin.ts';
 import { confirm } from './confirm.ts';
 import { byCost, findLikelyWinner } from './costs.ts';
 import type { Evaluator } from './evaluator.ts';

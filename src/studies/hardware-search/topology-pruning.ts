@@ -1,16 +1,15 @@
 /** Prunes a topology whose largest hardware clearly misses a check through faults or jobs. */
 
 import { lastingRate } from '../../hardware/presets/volume.ts';
-import { missedOf } from '../verdicts/judge.ts';
-import { worstShortfall } from '../verdicts/noise.ts';
+import { isSteady, missedOf } from '../verdicts/judge.ts';
+import { NEAR_MISS, worstShortfall } from '../verdicts/noise.ts';
 import { type Candidate, decide, isAlive, setupOf } from './candidate.ts';
 import { failureResults } from './checks.ts';
 import { topologyOf } from './choice.ts';
-import { NEAR_MISS } from './common/margin.ts';
 import { confirm } from './confirm.ts';
 import type { Evaluator } from './evaluator.ts';
 import { missedOnlyWithFaults } from './fault-misses.ts';
-import { isSteady, SUSTAINED } from './implied.ts';
+import { SUSTAINED } from './implied.ts';
 
 /**
  * Returns the candidate with the most CPU and that with the most memory, if it is another. Each has

@@ -1,7 +1,7 @@
 import type { Run } from '../../scenario/variants.ts';
 import { baselineOf, windowsOf } from '../baseline/baseline.ts';
 import { deriveOrThrow } from '../experiments/executor.ts';
-import { wholeLoadOf } from '../hardware-search/common/jobs.ts';
+import { wholeLoadOf } from '../review/jobs.ts';
 import type { Simulator } from '../simulator.ts';
 import { type Ladder, type WindowsOf, walkLadder } from './ladder.ts';
 

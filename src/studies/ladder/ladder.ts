@@ -5,7 +5,7 @@ import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { prepare, samplesOf } from '../experiments/executor.ts';
 import { unlessLimited } from '../experiments/work-meter.ts';
-import { runWithJobs } from '../hardware-search/common/jobs.ts';
+import { runWithJobs } from '../review/jobs.ts';
 import type { Changes, Sample, Simulator } from '../simulator.ts';
 import { cache } from './cache.ts';
 import { improves, outcomeOf, type StepOutcome } from './outcome.ts';

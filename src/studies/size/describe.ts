@@ -13,9 +13,9 @@ import type { Run } from '../../scenario/variants.ts';
 import type { Choice } from '../hardware-search/choice.ts';
 import { waitsForStandby } from '../hardware-search/choice.ts';
 import { type Current, hasDisk, poolsOf } from '../hardware-search/current.ts';
-import { isAboutFailure } from '../hardware-search/implied.ts';
 import { standbysText } from '../hardware-search/labels.ts';
 import { copyOf } from '../values.ts';
+import { isAboutFailure } from '../verdicts/judge.ts';
 
 export function shoppingList(choice: Choice, run: Run, current: Current): string[] {
   const { servers } = run.scenario;

@@ -4,6 +4,7 @@
  */
 
 import type { Basis, ComparisonResult } from '../../measure/result.ts';
+import { scopeOf } from '../../run/check-scope.ts';
 import { GUESSED_GROUPING, isGuessedCheck } from '../../run/judge/guessed-grouping.ts';
 import { awaitsFirstSample, judgeCheck, withoutEvidence } from '../../run/judge/judge.ts';
 import { MISSING_EVIDENCE, type Requirement } from '../../run/requirements.ts';
@@ -149,4 +150,13 @@ export function isFloor({ left, operator, right }: Comparison): boolean {
   const higher = operator.startsWith('>') ? left : operator.startsWith('<') ? right : null;
   const side = higher && { text: '', left: higher, operator, right: higher };
   return side !== null && isAbout(side, 'throughput');
+}
+
+export function isAboutFailure(check: Comparison): boolean {
+  return scopeOf(check) === 'faults';
+}
+
+/** Whether a short run without faults can judge the check. */
+export function isSteady(check: Comparison): boolean {
+  return scopeOf(check) === 'window' && !isAbout(check, 'cost');
 }

@@ -39,3 +39,6 @@ export function shortfallOf({ holds, left, right }: ComparisonResult): number {
 export function worstShortfall(checks: readonly ComparisonResult[]): number {
   return Math.max(0, ...checks.map(shortfallOf));
 }
+
+/** A result within this factor of its limit may be noise, so a further run decides. */
+export const NEAR_MISS = 1.25;

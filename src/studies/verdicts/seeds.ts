@@ -5,12 +5,11 @@ import { requirementOf } from '../../run/requirements.ts';
 import type { Comparison } from '../../scenario/checks/expression.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import { conductOne, samplesOf } from '../experiments/executor.ts';
-import { NEAR_MISS } from '../hardware-search/common/margin.ts';
 import { inLockstep } from '../lockstep.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import type { Sample, Simulator } from '../simulator.ts';
 import { type Judgement, judge, missedOf } from './judge.ts';
-import { isWithinNoise, marginOf, otherSeeds, worstShortfall } from './noise.ts';
+import { isWithinNoise, marginOf, NEAR_MISS, otherSeeds, worstShortfall } from './noise.ts';
 
 /** A check within these shares of its limit gets a second seed, and a third. */
 const CLOSE = 0.2;

@@ -1,8 +1,8 @@
 /** Renders a review of topologies as they are written as a document for a reviewer. */
 
 import type { Scenario } from '../../../scenario/model.ts';
-import type { BuiltTopology, WrittenComparison } from '../../../studies/designs/written/result.ts';
-import { standingOf } from '../../../studies/designs/written/standing.ts';
+import type { BuiltTopology, WrittenComparison } from '../../../studies/review/result.ts';
+import { standingOf } from '../../../studies/review/standing.ts';
 import { assumptionRows, assumptionSection, otherWarnings } from '../../assumptions.ts';
 import { withCodeSpans } from '../../html/code-spans.ts';
 import { renderDocument, warningSection } from '../../html/document.ts';

@@ -2,7 +2,7 @@
 
 import { counted, formatBytes, formatSeconds, significant } from '../../../kernel/format.ts';
 import { formatTransactionRate } from '../../../studies/designs/load-text.ts';
-import type { Link, WrittenFigures } from '../../../studies/designs/written/result.ts';
+import type { Link, WrittenFigures } from '../../../studies/review/result.ts';
 import { listed } from '../../drill/wording.ts';
 
 /** Of more links between regions than this, only the range is stated. */

@@ -1,12 +1,12 @@
 /** The recovery of topologies as they are written, by lost part. */
 
-import type { RequiredSurvival } from '../../../studies/designs/result.ts';
+import { REVIEWED_LOSSES } from '../../../studies/failover/review-row.ts';
 import type {
   BuiltTopology,
   PartLoss,
+  RequiredSurvival,
   WrittenFigures,
-} from '../../../studies/designs/written/result.ts';
-import { REVIEWED_LOSSES } from '../../../studies/failover/review-row.ts';
+} from '../../../studies/review/result.ts';
 import { formatDowntime, formatLostData, formatWorstDowntime, NO_FIGURE } from '../cells.ts';
 import { formatBases, formatRecovery, LOSSES } from '../review.ts';
 import type { Rows } from '../table.ts';

@@ -1,13 +1,13 @@
 /** The tables of a review of topologies as they are written. The first row is the header. */
 
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../../kernel/format.ts';
-import type { Latency } from '../../../studies/designs/result.ts';
 import type {
   BuiltTopology,
   GroupFigures,
+  Latency,
   WrittenComparison,
   WrittenFigures,
-} from '../../../studies/designs/written/result.ts';
+} from '../../../studies/review/result.ts';
 import type { Judgement } from '../../../studies/verdicts/judge.ts';
 import { dollars, NO_FIGURE } from '../cells.ts';
 import type { Rows } from '../table.ts';

@@ -2,7 +2,7 @@
 
 import { quotedName } from '../../../measure/names.ts';
 import { codedWarnings } from '../../../measure/warnings.ts';
-import type { BuiltTopology, WrittenComparison } from '../../../studies/designs/written/result.ts';
+import type { BuiltTopology, WrittenComparison } from '../../../studies/review/result.ts';
 import { assumptionLines, assumptionRows } from '../../assumptions.ts';
 import { billLines, sourceLines } from '../../bill.ts';
 import { withEscapedControls } from '../../control-characters.ts';

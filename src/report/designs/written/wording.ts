@@ -3,15 +3,15 @@
 import { formatWhole, significant } from '../../../kernel/format.ts';
 import { quotedName } from '../../../measure/names.ts';
 import { withReasonsOnce } from '../../../run/undecided.ts';
-import { describeUnmeasured } from '../../../studies/designs/written/figures.ts';
+import { describeUnmeasured } from '../../../studies/review/figures.ts';
 import type {
   BuiltTopology,
+  OpenChoice,
   ReviewedTopology,
   SiteCut,
   WrittenComparison,
-} from '../../../studies/designs/written/result.ts';
-import { FEWEST_SAMPLES } from '../../../studies/designs/written/windows.ts';
-import type { OpenChoice } from '../../../studies/hardware-search/open/choose.ts';
+} from '../../../studies/review/result.ts';
+import { FEWEST_SAMPLES } from '../../../studies/review/windows.ts';
 import { listed } from '../../drill/wording.ts';
 import { matchNotes } from '../../match.ts';
 import { availabilityRange, dollars, SPARE_NOTE } from '../cells.ts';

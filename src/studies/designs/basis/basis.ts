@@ -11,16 +11,13 @@ import type { Run } from '../../../scenario/variants.ts';
 import type { Baseline } from '../../baseline/baseline.ts';
 import type { Distribution } from '../../baseline/distribution.ts';
 import type { Demand } from '../../estimate/demand.ts';
-import type { EveryJob } from '../../hardware-search/common/every-job.ts';
 import type { Current } from '../../hardware-search/current.ts';
-import {
-  comparisonsOf,
-  impliedChecks,
-  isSteady,
-  statedRequirements,
-} from '../../hardware-search/implied.ts';
-import { GROWTH_DAYS, sizeSectionOf } from '../../hardware-search/offers.ts';
+import { comparisonsOf, impliedChecks, statedRequirements } from '../../hardware-search/implied.ts';
+import { GROWTH_DAYS } from '../../hardware-search/offers.ts';
+import type { EveryJob } from '../../review/every-job.ts';
+import { sizeSectionOf } from '../../review/size-section.ts';
 import type { Sample } from '../../simulator.ts';
+import { isSteady } from '../../verdicts/judge.ts';
 import type { Application } from '../application.ts';
 
 export interface Basis {

@@ -6,33 +6,33 @@
 import { hasSetting, walSizeFor } from '../../../components/wiring/tuning.ts';
 import type { Instance } from '../../../hardware/presets/instances.ts';
 import { PAGE_BYTES } from '../../../hardware/sizes.ts';
-import { SATURATED } from '../../../measure/utilization/resources.ts';
-import type { Comparison } from '../../../scenario/checks/expression.ts';
 import type { Machine, Scenario } from '../../../scenario/model.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import type { BillEstimate } from '../../estimate/bill.ts';
 import { billOf } from '../../estimate/bill.ts';
-import { latencyMisses, type Shortfall } from '../../estimate/checks.ts';
+import { missesIn, type Shortfall, worstOf } from '../../estimate/checks.ts';
 import type { Demand } from '../../estimate/demand.ts';
 import { loadOf, perSecondOf, sumOf } from '../../estimate/demand.ts';
 import type { Estimate } from '../../estimate/estimate.ts';
 import { estimate, reestimated, resourcesOf, UNCORRECTED } from '../../estimate/estimate.ts';
 import type { Correction } from '../../estimate/server.ts';
 import { changesOf } from '../../estimate/wal.ts';
-import { excessesOver, type Margin } from '../../hardware-search/common/margin.ts';
 import type { Current } from '../../hardware-search/current.ts';
+import type { Limits } from '../../review/after-loss.ts';
+import { excessesOver, type Margin } from '../../review/margin.ts';
 import type { Basis, Demands } from '../basis/basis.ts';
-import { hasReaders, judgeLosses } from './after-loss.ts';
 import { connectionShortfall, hasPooler, statedConnections } from './connections.ts';
 import { measuredExcess } from './measured-iops.ts';
 import type { Order, Outline } from './outline.ts';
 import { findSlowRecovery } from './recovery-time.ts';
+import { hasReaders, judgeLosses } from './required-losses.ts';
 import { type DesignOffer, scenarioOn, sizeRoles, topologyOn } from './roles.ts';
 
 /** All that decides the hardware of one design. */
-export interface Need {
+export interface Need
+  extends Pick<Limits, 'checks' | 'defaultLimit' | 'latencyFactors' | 'factorsAfterLoss'> {
   readonly outline: Outline;
   /** The outline's run with the settings that follow from the load. */
   readonly run: Run;
@@ -42,9 +42,6 @@ export interface Need {
   readonly growthDays: number;
   readonly instances: readonly (Instance | null)[];
   readonly margin: Margin;
-  readonly checks: readonly Comparison[];
-  /** The text of the check that stands in for a latency limit of the user's, if one does. */
-  readonly defaultLimit: string | null;
   /** The connections that the design must accept; 0 if the limit follows the load. */
   readonly connections: number;
   /** Set to find servers that carry the load, however slowly and whatever their coordinator. */
@@ -54,10 +51,6 @@ export interface Need {
   /** Set once some hardware is known to meet the RTO, which is too slow to estimate in vain. */
   readonly isRecoveryJudged?: boolean;
   readonly correction: Correction;
-  /** By metric, the factor by which a run's latency exceeded the corrected estimate. */
-  readonly latencyFactors: ReadonlyMap<string, number>;
-  /** The same for each state after a loss that has had its own run, by its `servingKey`. */
-  readonly factorsAfterLoss: ReadonlyMap<string, Need['latencyFactors']>;
 }
 
 export interface Appraisal {
@@ -196,10 +189,6 @@ export function hasHardwareMargin({ need, peaks }: Appraisal): boolean {
   return !excesses.some(({ kind }) => kind === 'cpu' || kind === 'disk');
 }
 
-export function worstOf(all: readonly Shortfall[]): Shortfall | null {
-  return all.reduce<Shortfall | null>((a, b) => (a && a.factor >= b.factor ? a : b), null);
-}
-
 function excessesIn({ margin, current, outline, isRelaxed }: Need, found: Estimate): Shortfall[] {
   const ofHolders = () =>
     found.servers.flatMap((each) =>
@@ -207,20 +196,6 @@ function excessesIn({ margin, current, outline, isRelaxed }: Need, found: Estima
     );
   const resources = isRelaxed && outline.coordinatorTables ? ofHolders() : found.resources;
   return [...excessesOver(margin, { resources }), ...measuredExcess(current, margin, found)];
-}
-
-/** Returns the limits on latency that an estimate misses. */
-export function missesIn(
-  { checks, latencyFactors }: Pick<Need, 'checks' | 'latencyFactors'>,
-  found: Estimate,
-): Shortfall[] {
-  const missed = latencyMisses(checks, found, latencyFactors);
-  // By Little's law, slow transactions occupy all sessions, and arrivals then queue for one.
-  const { demand } = found.situation;
-  const occupied = (loadOf(demand) * (found.latency.all?.mean ?? 0)) / demand.sessions;
-  if (!(occupied > SATURATED)) return missed;
-  const text = `${Math.round(demand.sessions)} connections are too few for transactions this slow`;
-  return [...missed, { kind: 'latency', factor: occupied / SATURATED, text }];
 }
 
 export function orderOf({ need, offer, hasOtherTariff }: Priced): Order {

@@ -11,11 +11,12 @@ import {
 import { read } from '../../../measure/reading.ts';
 import { listed } from '../../../scenario/problem.ts';
 import { sumOf } from '../../estimate/demand.ts';
-import { thinMarginText } from '../../hardware-search/common/margin.ts';
 import { keptMemoryBytes, leastMemoryBytes } from '../../hardware-search/common/suitability.ts';
-import { diskLabel } from '../../hardware-search/labels.ts';
 import { GROWTH_DAYS } from '../../hardware-search/offers.ts';
 import { daysUntilFull } from '../../hardware-search/volumes.ts';
+import { diskLabel } from '../../review/labels.ts';
+import { thinMarginText } from '../../review/margin.ts';
+import { awaitedRoundTrip } from '../../review/surviving-state.ts';
 import type { Basis } from '../basis/basis.ts';
 import { roomNotes } from '../limits.ts';
 import type { NamedServer } from '../server-names.ts';
@@ -24,7 +25,6 @@ import { diskOf } from './choose.ts';
 import type { Confirmed, Trial } from './confirm.ts';
 import { objectionTo, offerName } from './neighbours.ts';
 import { choiceOf } from './outline.ts';
-import { awaitedRoundTrip } from './surviving-state.ts';
 
 /** An estimate and a run disagree widely if they differ by this factor. */
 const WIDE = 1.3;

@@ -12,11 +12,11 @@ import type { Offer } from '../../hardware-search/offers.ts';
 import { offersOn } from '../../hardware-search/offers.ts';
 import { neededBytes, plain } from '../../hardware-search/volumes.ts';
 import { holdingData, sizeLimit } from '../limits.ts';
-import { requiredLosses } from './after-loss.ts';
 import type { Appraisal, Need, Priced } from './appraisal.ts';
 import { appraise, hasHardwareMargin, priced } from './appraisal.ts';
 import { cpuBound, DiskBound, hasNoMore, LatencyBound, priceBound } from './bounds.ts';
 import { findSlowRecovery } from './recovery-time.ts';
+import { requiredLosses } from './required-losses.ts';
 import { coordinatorOn, type DesignOffer, sizeRoles } from './roles.ts';
 
 /** Shortfalls within this factor count as equal, so that the price decides. */

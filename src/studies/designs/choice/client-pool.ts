@@ -5,9 +5,9 @@ import type { Scenario } from '../../../scenario/model.ts';
 import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
 import { type Demand, perSecondOf } from '../../estimate/demand.ts';
 import type { Topology } from '../../estimate/topology.ts';
+import { primariesIn } from '../../review/surviving-state.ts';
 import type { Basis, Demands } from '../basis/basis.ts';
 import type { DesignOptions } from '../options.ts';
-import { primariesIn } from './surviving-state.ts';
 
 /** The usual pool suffices while at most this share of it waits for the network. */
 const SPARE_SHARE = 0.5;

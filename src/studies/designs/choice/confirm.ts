@@ -1,30 +1,33 @@
 /** Gives the search for a machine the offers of a design, and runs those that it picks. */
 
 import { findInstance } from '../../../hardware/presets/instances.ts';
+import { lastingRate } from '../../../hardware/presets/volume.ts';
 import { requirementOf } from '../../../run/requirements.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import { deriveOrThrow, samplesOf } from '../../experiments/executor.ts';
 import { eventsBehind } from '../../hardware-search/common/deciding-events.ts';
-import { runEveryJob } from '../../hardware-search/common/every-job.ts';
-import { findSaturation } from '../../hardware-search/common/jobs.ts';
 import {
   type Machines,
   type Standing,
   searchMachine,
 } from '../../hardware-search/common/machine-search.ts';
-import { NEAR_MISS, RUN_TOLERANCE, SURE_SHARE } from '../../hardware-search/common/margin.ts';
 import { sharesFailure } from '../../hardware-search/common/pruning.ts';
 import { rankMachines } from '../../hardware-search/common/ranking.ts';
 import type { Offer } from '../../hardware-search/offers.ts';
+import { statedChecks, withSurvivors } from '../../review/after-loss.ts';
+import { runEveryJob } from '../../review/every-job.ts';
+import { findSaturation } from '../../review/jobs.ts';
+import { RUN_TOLERANCE, SURE_SHARE } from '../../review/margin.ts';
+import { cyclesAfter } from '../../review/write-back.ts';
 import { longerWarmup } from '../../shortcuts/window.ts';
 import type { Sample, Simulator } from '../../simulator.ts';
 import type { Judgement } from '../../verdicts/judge.ts';
 import { judge, missedOf } from '../../verdicts/judge.ts';
+import { NEAR_MISS } from '../../verdicts/noise.ts';
 import { unsustained } from '../../verdicts/overload.ts';
 import { type Checks, typicalRuns, typicalWindows } from '../../verdicts/seeds.ts';
 import type { Basis } from '../basis/basis.ts';
-import { requiredLosses, statedChecks, withSurvivors } from './after-loss.ts';
 import type { Appraisal, Need, Priced } from './appraisal.ts';
 import { appraise, orderOf, priced } from './appraisal.ts';
 import { cheapestOffer, chooseOffer, offersFor, priceOf } from './choose.ts';
@@ -32,8 +35,8 @@ import { workerConnectionSeconds } from './connections.ts';
 import { correctedNeed, withTolerance } from './correction.ts';
 import { designRun } from './outline.ts';
 import { findSlowRecovery } from './recovery-time.ts';
+import { requiredLosses } from './required-losses.ts';
 import { runWorstSurvivors, type SurvivorsRun, simulatedStates } from './surviving-run.ts';
-import { cyclesAfter, hasFasterDisk } from './write-back.ts';
 
 /** One offer with its run at each peak. */
 export interface Trial {
@@ -73,6 +76,10 @@ export interface Confirmed extends Trial {
 const MOST_TRIALS = { builtIn: 4, own: 8 };
 /** With a built-in workload, an offer that has passed yields only to this share of its bill. */
 const WORTH_A_RUN = 0.9;
+/**
+ * A search has few runs, so after a stall it tries only disks with over this many times the IOPS.
+ */
+const FASTER = 1.5;
 
 /** Throws `CannotStudy` and `CannotWire`. */
 export async function confirmOffer(
@@ -308,4 +315,10 @@ async function tryOut(expected: Priced, basis: Basis, simulator: Simulator): Pro
   const corrected = priced(basis.isBuiltIn && !expected.shortfall ? withTolerance(found) : found);
   const events = eventsBehind(windows);
   return { expected, corrected, windows, cycles: [], overload, missed, close, notes, events };
+}
+
+/** Whether an offer's disk would end a burst of writes clearly sooner than the one that stalled. */
+export function hasFasterDisk(offer: Appraisal, stalled: Appraisal): boolean {
+  const iopsOf = ({ machine }: Appraisal): number => lastingRate(machine.disk, 'operations');
+  return iopsOf(offer) > FASTER * iopsOf(stalled);
 }

@@ -1,17 +1,12 @@
 /** Corrects the estimates of a design by what its runs have measured. */
 
-import { read } from '../../../measure/reading.ts';
-import { estimatedLatencies } from '../../estimate/checks.ts';
 import { balancedCpu, correctionBy, simulatedIn } from '../../estimate/correction.ts';
 import { loadOf } from '../../estimate/demand.ts';
-import type { Estimate } from '../../estimate/estimate.ts';
-import { RUN_TOLERANCE } from '../../hardware-search/common/margin.ts';
+import { latencyFactorsOf } from '../../review/latency.ts';
+import { RUN_TOLERANCE } from '../../review/margin.ts';
 import type { Sample } from '../../simulator.ts';
 import { unsustained } from '../../verdicts/overload.ts';
 import { type Appraisal, appraise, type Need, type Priced } from './appraisal.ts';
-
-/** After a miss, the next offer must be expected to pass by this factor. */
-const LATENCY_RESERVE = 1.05;
 
 export function correctedNeed(
   { need, peaks, busiest, offer }: Priced,
@@ -30,20 +25,6 @@ export function correctedNeed(
   // The latency of a growing backlog says nothing about other machines.
   const latencyFactors = latencyFactorsOf(isSustained ? windows : [], again, hasMissed);
   return { ...need, correction, latencyFactors };
-}
-
-/** Returns by metric the factor by which the latency of the runs exceeds an estimate. */
-export function latencyFactorsOf(
-  samples: readonly Sample[],
-  found: Estimate,
-  hasMissed: boolean,
-): Map<string, number> {
-  const factors = [...estimatedLatencies(found)].flatMap(([name, seconds]) => {
-    const measured = samples.flatMap(({ result }) => read(result.metrics).value(name) ?? []);
-    const factor = Math.max(0, ...measured) / seconds;
-    return factor > 0 ? [[name, hasMissed ? LATENCY_RESERVE * factor : factor] as const] : [];
-  });
-  return new Map(factors);
 }
 
 /** Widens a default target of CPU utilization that a run has exceeded by only a little. */

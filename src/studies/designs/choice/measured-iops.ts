@@ -5,8 +5,8 @@ import { machineOf } from '../../../scenario/server-machine.ts';
 import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
 import { loadOf } from '../../estimate/demand.ts';
 import type { Estimate } from '../../estimate/estimate.ts';
-import type { Margin } from '../../hardware-search/common/margin.ts';
 import type { Current } from '../../hardware-search/current.ts';
+import type { Margin } from '../../review/margin.ts';
 
 /** Returns the measured IOPS for one shard, scaled to an estimate's load; 0 if none are known. */
 export function measuredIops({ measured }: Current, { situation }: Estimate): number {

@@ -1,25 +1,20 @@
 /** Shows a choice among the sizes next to it, and beside today's server. */
 
-import { managerOf } from '../../../components/managers/catalog.ts';
-import { serviceWith } from '../../../components/services/catalog.ts';
 import { instanceFamily } from '../../../hardware/presets/cpu-speeds.ts';
 import type { Instance } from '../../../hardware/presets/instances.ts';
 import { findInstance } from '../../../hardware/presets/instances.ts';
-import { MIB } from '../../../hardware/sizes.ts';
-import { counted } from '../../../kernel/format.ts';
 import { read } from '../../../measure/reading.ts';
-import type { Machine, Scenario } from '../../../scenario/model.ts';
-import { machineOf } from '../../../scenario/server-machine.ts';
-import { writeSize } from '../../../scenario/units.ts';
+import type { Machine } from '../../../scenario/model.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import { simulatedIn } from '../../estimate/correction.ts';
 import { breakEvenPeak } from '../../estimate/cpu.ts';
 import { loadOf } from '../../estimate/demand.ts';
 import { limitOf, UNCORRECTED } from '../../estimate/estimate.ts';
 import { CPU_LIMIT } from '../../estimate/server.ts';
-import type { Margin } from '../../hardware-search/common/margin.ts';
 import { advisedCacheBytes, unsuitability } from '../../hardware-search/common/suitability.ts';
 import { familyOf } from '../../hardware-search/instance-types.ts';
+import { machineName } from '../../review/labels.ts';
+import type { Margin } from '../../review/margin.ts';
 import type { MachineOption, MoreMemory, NearMiss } from '../result.ts';
 import type { NamedServer } from '../server-names.ts';
 import type { Appraisal, Priced } from './appraisal.ts';
@@ -31,24 +26,6 @@ import { type Outline, soldAs } from './outline.ts';
 
 /** A near miss exceeds the CPU target by at most this factor, and saves this share of the bill. */
 const NEAR = { excess: 1.2, saving: 0.1 };
-
-/** Returns an instance type, or vCPUs and memory where the service sells those. */
-export function machineName({ instance, cores, memoryBytes }: Machine, unit = 'vCPU'): string {
-  return instance?.name ?? `${counted(cores, unit)}, ${writeSize(memoryBytes, MIB)}`;
-}
-
-/** Returns what `cores` counts on a machine that no service sells. A vCPU may be half a core. */
-export function cpuUnitOf({ threadsPerCore }: Machine): 'core' | 'thread' {
-  return threadsPerCore > 1 ? 'thread' : 'core';
-}
-
-/** Names the machine of a server, with vCPUs only if a service sells those. */
-export function serverMachineName(scenario: Scenario, server: string): string {
-  const machine = machineOf(scenario, server);
-  const storage = scenario.servers.get(server)?.storage.kind ?? 'local';
-  const service = serviceWith({ storage, manager: managerOf(scenario).manager, instance: null });
-  return machineName(machine, service ? 'vCPU' : cpuUnitOf(machine));
-}
 
 /** Names the machine of an offer, or the largest size of a server that its service resizes. */
 export function offerName({ bill: { sizes }, machine }: Priced): string {

@@ -38,16 +38,16 @@ import { type Current, hardwareFor } from '../../hardware-search/current.ts';
 import { candidateTypes } from '../../hardware-search/instance-types.ts';
 import type { Offer } from '../../hardware-search/offers.ts';
 import { offersOn } from '../../hardware-search/offers.ts';
+import { topologyAfter } from '../../review/surviving-state.ts';
 import type { Simulator } from '../../simulator.ts';
 import { changesTo, copyOf } from '../../values.ts';
 import type { Basis, Demands } from '../basis/basis.ts';
-import { requiredLosses } from './after-loss.ts';
 import { needOf } from './appraisal.ts';
 import { sizePool, usablePool, withPool } from './client-pool.ts';
 import { allowConnections, hasPooler, statedConnections } from './connections.ts';
 import { applyOverrides } from './overrides.ts';
+import { requiredLosses } from './required-losses.ts';
 import type { DesignOffer } from './roles.ts';
-import { topologyAfter } from './surviving-state.ts';
 
 /** A design with all its additions. */
 export type Parts = DesignName & { readonly design: Design };

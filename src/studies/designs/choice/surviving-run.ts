@@ -6,10 +6,8 @@
 
 import { entriesAt, type Values } from '../../../components/wiring/values.ts';
 import { SECOND, toSeconds } from '../../../kernel/time.ts';
-import { read, withoutServers } from '../../../measure/reading.ts';
+import { withoutServers } from '../../../measure/reading.ts';
 import { requirementOf } from '../../../run/requirements.ts';
-import { isAbout } from '../../../scenario/checks/concerns.ts';
-import type { Comparison } from '../../../scenario/checks/expression.ts';
 import { writeDuration } from '../../../scenario/units.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { changesOf } from '../../baseline/load.ts';
@@ -17,17 +15,24 @@ import { isJob } from '../../baseline/load-profile.ts';
 import { type Estimate, estimate } from '../../estimate/estimate.ts';
 import type { Topology } from '../../estimate/topology.ts';
 import { conductOne, prepare } from '../../experiments/executor.ts';
+import {
+  describeMiss,
+  isAboutServing,
+  type SimulatedState,
+  situationAfter,
+  statedChecks,
+} from '../../review/after-loss.ts';
+import { latencyFactorsOf, p99Of } from '../../review/latency.ts';
+import { type Loss, primariesIn, servingKey } from '../../review/surviving-state.ts';
+import { lacksWriteBack, steadyRepeatOf } from '../../review/write-back.ts';
 import { longerWarmup } from '../../shortcuts/window.ts';
 import type { Changes, Sample, Simulator } from '../../simulator.ts';
-import { type Judgement, judge, missedOf, undecidedOf } from '../../verdicts/judge.ts';
+import { judge, missedOf, undecidedOf } from '../../verdicts/judge.ts';
 import { unsustained } from '../../verdicts/overload.ts';
 import type { Basis } from '../basis/basis.ts';
-import { requiredLosses, type SimulatedState, situationAfter, statedChecks } from './after-loss.ts';
 import type { Trial } from './confirm.ts';
-import { latencyFactorsOf } from './correction.ts';
 import { expectedReview } from './expected-review.ts';
-import { type Loss, primariesIn, servingKey } from './surviving-state.ts';
-import { lacksWriteBack, steadyRepeatOf } from './write-back.ts';
+import { requiredLosses } from './required-losses.ts';
 
 /** The seconds for health checks and DNS to drop a lost standby, after commits have resumed. */
 const SETTLING_SECONDS = 45;
@@ -124,15 +129,6 @@ export function healthyState(trial: Trial): SimulatedState {
   };
 }
 
-/** Whether a check decides if the peak is carried, as one on lag or cost does not. */
-export function isAboutServing(check: Comparison): boolean {
-  return isAbout(check, 'latency') || isAbout(check, 'throughput');
-}
-
-export function describeMiss([first]: readonly Judgement[]): string | null {
-  return first ? `it misses ${first.text}` : null;
-}
-
 /** Returns null if a server that has to move is part of a group, or shares a host. */
 function rearrange({ values }: Run, before: Topology, after: Topology): Changes | null {
   const missing = before.members.filter(
@@ -180,9 +176,4 @@ function delayLoad(window: Run, stall: number, settling: number): Changes {
       isJob(group) ? {} : { starts: writeDuration(group.starts + seconds * SECOND) },
     ),
   };
-}
-
-export function p99Of(samples: readonly Sample[]): number | null {
-  const all = samples.flatMap(({ result }) => read(result.metrics).value('latency.p99') ?? []);
-  return all.length > 0 ? Math.max(...all) : null;
 }

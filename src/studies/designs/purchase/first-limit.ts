@@ -1,9 +1,9 @@
 /** Finds the resource of a server that the growth uses up first. */
 
 import { WARRANTY_DAYS } from '../../../hardware/presets/own-servers.ts';
-import { ROUNDING } from '../../hardware-search/common/margin.ts';
 import { wantedMemoryBytes } from '../../hardware-search/common/suitability.ts';
 import { neededBytes, ROOM } from '../../hardware-search/volumes.ts';
+import { ROUNDING } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { findFirstDay, YEAR_DAYS } from '../growth.ts';
 import { measureNeeds } from './needs.ts';

@@ -3,7 +3,7 @@
 import { cpuSecondsAt, cpuSecondsOf } from '../../../components/workloads/weight.ts';
 import { listed } from '../../../scenario/problem.ts';
 import { writeSize } from '../../../scenario/units.ts';
-import { ROUNDING } from '../../hardware-search/common/margin.ts';
+import { ROUNDING } from '../../review/margin.ts';
 import type { Simulator } from '../../simulator.ts';
 import type { Priced } from '../choice/appraisal.ts';
 import { type Confirmed, confirmOffer, hasMargin } from '../choice/confirm.ts';

@@ -2,9 +2,9 @@
 
 import { SELF_MANAGED } from '../../../components/wiring/hosting.ts';
 import { sumOf } from '../../estimate/demand.ts';
+import { machineName } from '../../review/labels.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { cheapestOffer } from '../choice/choose.ts';
-import { machineName } from '../choice/neighbours.ts';
 import { changedNeed } from '../choice/what-if.ts';
 import { vendorOf } from '../cloud.ts';
 import { type Context, refusalOf } from '../entries.ts';

@@ -10,11 +10,11 @@ import {
   significant,
 } from '../../../kernel/format.ts';
 import { loadOf, perSecondOf } from '../../estimate/demand.ts';
-import { excessesOver } from '../../hardware-search/common/margin.ts';
 import { keptMemoryBytes, wantedMemoryBytes } from '../../hardware-search/common/suitability.ts';
 import { ROOM } from '../../hardware-search/volumes.ts';
+import { cpuUnitOf } from '../../review/labels.ts';
+import { excessesOver } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
-import { cpuUnitOf } from '../choice/neighbours.ts';
 import type { Quote } from '../machine.ts';
 import { measureNeeds, type Needs } from './needs.ts';
 import type { Drives, PurchaseLine } from './result.ts';

@@ -1,10 +1,10 @@
 /** Sizes named designs for the workload of a file, and reviews each as that file is reviewed. */
 
 import type { Run } from '../../../scenario/variants.ts';
+import { type Reviewed, reviewAsWritten } from '../../review/as-written.ts';
 import type { Simulator } from '../../simulator.ts';
 import { compareDesigns } from '../compare.ts';
 import type { DesignOptions } from '../options.ts';
-import { type Reviewed, reviewAsWritten } from './review.ts';
 
 /** Throws `CannotStudy`. */
 export async function reviewDesigns(

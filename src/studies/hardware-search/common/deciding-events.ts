@@ -4,9 +4,8 @@ import type { Warning } from '../../../measure/warnings.ts';
 import { requirementOf } from '../../../run/requirements.ts';
 import { strictnessOf } from '../../experiments/executor.ts';
 import type { Sample } from '../../simulator.ts';
-import { isFloor, judge, missedOf } from '../../verdicts/judge.ts';
+import { isFloor, isSteady, judge, missedOf } from '../../verdicts/judge.ts';
 import { unsustained } from '../../verdicts/overload.ts';
-import { isSteady } from '../implied.ts';
 
 /** Returns the events behind the failed ones of a machine's runs; none if one fails without any. */
 export function eventsBehind(samples: readonly Sample[]): string[] {

@@ -10,18 +10,20 @@ import { serverNamed } from '../../estimate/topology.ts';
 import { deriveOrThrow } from '../../experiments/executor.ts';
 import { applyHardware, type OpenEntry } from '../../experiments/hardware.ts';
 import type { OnStep } from '../../progress.ts';
-import { CannotStudy, type Changes, type Simulator } from '../../simulator.ts';
+import { type Margin, marginFor, USUAL_CPU_TARGET } from '../../review/margin.ts';
+import type { OpenChoice } from '../../review/result.ts';
+import { sizeSectionOf } from '../../review/size-section.ts';
+import { CannotStudy, type Simulator } from '../../simulator.ts';
 import { differences, edited } from '../../values.ts';
+import { isSteady } from '../../verdicts/judge.ts';
 import type { Candidate } from '../candidate.ts';
 import type { Choice } from '../choice.ts';
-import { type Margin, marginFor, USUAL_CPU_TARGET } from '../common/margin.ts';
 import { suitableTypes } from '../common/suitability.ts';
 import { type Current, choiceAsWritten, hardwareFor } from '../current.ts';
 import { Evaluator } from '../evaluator.ts';
-import { isSteady } from '../implied.ts';
 import { candidateTypes, findTypes } from '../instance-types.ts';
 import { hardwareLabel } from '../labels.ts';
-import { GROWTH_DAYS, offersOn, sizeSectionOf } from '../offers.ts';
+import { GROWTH_DAYS, offersOn } from '../offers.ts';
 import { type Plan, planSearch } from '../plan.ts';
 import { candidatesOf } from '../pricing.ts';
 import { searchCandidates } from '../search.ts';
@@ -38,20 +40,6 @@ export interface OpenHardwareOptions {
   /** The value of `--utilization`. */
   readonly utilization?: number | undefined;
   readonly onStep?: OnStep | undefined;
-}
-
-/** The hardware that an open entry got. */
-export interface OpenChoice {
-  /** The name of the entry of `hardware`. */
-  readonly entry: string;
-  /** As in `db.m7g.large, gp3 200GB`. */
-  readonly label: string;
-  /** The values that differ from the given scenario, by dotted path. */
-  readonly changes: Changes;
-  /** Null if this hardware passes. Otherwise none does, and this is what the costliest lacks. */
-  readonly shortfall: string | null;
-  /** Whether the search stopped before it had tried every cheaper machine that may pass. */
-  readonly gaveUp: boolean;
 }
 
 /**

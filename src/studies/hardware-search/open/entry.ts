@@ -9,8 +9,8 @@ import type { Server } from '../../../scenario/model.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import type { OpenEntry } from '../../experiments/hardware.ts';
+import { openEntryNames } from '../../review/size-section.ts';
 import { CannotStudy } from '../../simulator.ts';
-import { openEntryNames } from '../offers.ts';
 
 /** Returns null if the scenario has no `size.hardware`. Throws `CannotStudy`. */
 export function openEntryOf(run: Run): OpenEntry | null {

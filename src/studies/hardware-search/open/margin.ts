@@ -4,10 +4,10 @@ import { read } from '../../../measure/reading.ts';
 import { missesLatency, type Shortfall } from '../../estimate/checks.ts';
 import { type Estimate, resourcesOf } from '../../estimate/estimate.ts';
 import type { OpenEntry } from '../../experiments/hardware.ts';
+import { excessesOver } from '../../review/margin.ts';
 import type { Sample } from '../../simulator.ts';
 import { diskDemand } from '../../verdicts/utilization.ts';
 import { type Candidate, isAlive } from '../candidate.ts';
-import { excessesOver } from '../common/margin.ts';
 import type { Evaluator } from '../evaluator.ts';
 import type { MarginTest } from '../search.ts';
 

@@ -1,19 +1,12 @@
 /** Tests an offer against the stalls of write-back, which its windows are too short to have. */
 
-import { lastingRate } from '../../../hardware/presets/volume.ts';
-import { toSeconds } from '../../../kernel/time.ts';
-import { resolveMetric } from '../../../measure/resolve.ts';
-import { steadyRun } from '../../baseline/confirmation.ts';
-import { conduct, prepareOrThrow } from '../../experiments/executor.ts';
-import type { Arrangement, Experiment } from '../../experiments/experiment.ts';
-import { longerWarmup } from '../../shortcuts/window.ts';
-import type { Sample, Simulator } from '../../simulator.ts';
-import type { Appraisal } from './appraisal.ts';
-
-/**
- * A search has few runs, so after a stall it tries only disks with over this many times the IOPS.
- */
-const FASTER = 1.5;
+import { toSeconds } from '../../kernel/time.ts';
+import { resolveMetric } from '../../measure/resolve.ts';
+import { steadyRun } from '../baseline/confirmation.ts';
+import { conduct, prepareOrThrow } from '../experiments/executor.ts';
+import type { Arrangement, Experiment } from '../experiments/experiment.ts';
+import { longerWarmup } from '../shortcuts/window.ts';
+import type { Sample, Simulator } from '../simulator.ts';
 
 /**
  * Repeats from a steady start each window that `isWanted`; by default, each that leaves a limit
@@ -52,10 +45,4 @@ export function understatesTail({ result: { lastingLatencies = {}, metrics } }: 
     const measured = metrics[name] ?? null;
     return resolveMetric(name)?.statistic === 'p99' && (measured === null || seconds > measured);
   });
-}
-
-/** Whether an offer's disk would end a burst of writes clearly sooner than the one that stalled. */
-export function hasFasterDisk(offer: Appraisal, stalled: Appraisal): boolean {
-  const iopsOf = ({ machine }: Appraisal): number => lastingRate(machine.disk, 'operations');
-  return iopsOf(offer) > FASTER * iopsOf(stalled);
 }

@@ -1,7 +1,7 @@
 /** The verdict on a whole review, which decides the exit status. */
 
-import { isPoorMatch } from '../../../measure/match.ts';
-import { isSetAside } from '../../verdicts/judge.ts';
+import { isPoorMatch } from '../../measure/match.ts';
+import { isSetAside } from '../verdicts/judge.ts';
 import type { WrittenComparison } from './result.ts';
 
 /** As among designs, one topology that passes suffices. */

@@ -1,13 +1,13 @@
 /** Collects the facts for which a review holds: its load, its data and its distances. */
 
-import { read } from '../../../measure/reading.ts';
-import type { Scenario } from '../../../scenario/model.ts';
-import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
-import { machineOf } from '../../../scenario/server-machine.ts';
-import type { Baseline } from '../../baseline/baseline.ts';
-import { ratesAt, totalOf } from '../../baseline/rates.ts';
-import { sumOf } from '../../estimate/demand.ts';
-import type { Sample } from '../../simulator.ts';
+import { read } from '../../measure/reading.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
+import { machineOf } from '../../scenario/server-machine.ts';
+import type { Baseline } from '../baseline/baseline.ts';
+import { ratesAt, totalOf } from '../baseline/rates.ts';
+import { sumOf } from '../estimate/demand.ts';
+import type { Sample } from '../simulator.ts';
 import type { LoadRuns } from './load.ts';
 import type { Link, ReviewQuestion } from './result.ts';
 

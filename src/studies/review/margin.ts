@@ -1,14 +1,14 @@
 /** The margin that `size` and `compare` require of a machine, and how an estimate falls short. */
 
-import type { CpuCredits } from '../../../hardware/presets/instances.ts';
-import { formatPercent } from '../../../kernel/format.ts';
-import type { SizeSection } from '../../../scenario/schema/size.ts';
-import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
-import { breakEvenPeak } from '../../estimate/cpu.ts';
-import type { EstimatedResource } from '../../estimate/estimate.ts';
-import { CPU_LIMIT } from '../../estimate/server.ts';
-import type { Sample } from '../../simulator.ts';
-import { isDevice, type Resource, utilizations } from '../../verdicts/utilization.ts';
+import type { CpuCredits } from '../../hardware/presets/instances.ts';
+import { formatPercent } from '../../kernel/format.ts';
+import type { SizeSection } from '../../scenario/schema/size.ts';
+import { type Shortfall, stateTexts } from '../estimate/checks.ts';
+import { breakEvenPeak } from '../estimate/cpu.ts';
+import type { EstimatedResource } from '../estimate/estimate.ts';
+import { CPU_LIMIT } from '../estimate/server.ts';
+import type { Sample } from '../simulator.ts';
+import { isDevice, type Resource, utilizations } from '../verdicts/utilization.ts';
 
 /** The highest utilizations at a peak. */
 export interface Margin {
@@ -26,8 +26,6 @@ export const USUAL_CPU_TARGET = 0.5;
 const SAFE_UTILIZATION = 0.7;
 /** A utilization that is printed as a default target still meets it. */
 export const ROUNDING = 0.005;
-/** A result within this factor of its limit may be noise, so a further run decides. */
-export const NEAR_MISS = 1.25;
 /** A machine is taken to need at least this share of its corrected estimate. */
 export const SURE_SHARE = 0.9;
 

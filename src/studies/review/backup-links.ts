@@ -1,10 +1,10 @@
 /** Checks that the links to distant backups can carry them, since no run sends a backup. */
 
-import { keptUnder, sentRate } from '../../../components/catalog.ts';
-import { formatBytes } from '../../../kernel/format.ts';
-import { linkBytesPerSecond } from '../../failover/restore-places.ts';
-import { loadOf } from '../../failover/restore-rates.ts';
-import type { Sample } from '../../simulator.ts';
+import { keptUnder, sentRate } from '../../components/catalog.ts';
+import { formatBytes } from '../../kernel/format.ts';
+import { linkBytesPerSecond } from '../failover/restore-places.ts';
+import { loadOf } from '../failover/restore-rates.ts';
+import type { Sample } from '../simulator.ts';
 
 /** Describes the first link that is slower than the backups which it must carry; else null. */
 export function findSlowBackupLink({ run: { scenario }, result }: Sample): string | null {

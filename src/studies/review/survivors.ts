@@ -1,26 +1,27 @@
-/** Gives each loss of a file to `choice/after-loss.ts`, with each standby that may take over. */
+/** Gives each loss of a file to `after-loss.ts`, with each standby that may take over. */
 
-import { requirementOf } from '../../../run/requirements.ts';
-import type { Server } from '../../../scenario/model.ts';
-import type { Baseline } from '../../baseline/baseline.ts';
-import { hasClosedLoop } from '../../baseline/rates.ts';
-import { calibratedBy, demandAt } from '../../estimate/calibration.ts';
-import { shareOfLimit } from '../../estimate/estimate.ts';
-import { topologyFrom } from '../../estimate/topology.ts';
-import type { Simulator } from '../../simulator.ts';
-import { missedOf } from '../../verdicts/judge.ts';
+import { requirementOf } from '../../run/requirements.ts';
+import type { Server } from '../../scenario/model.ts';
+import type { Baseline } from '../baseline/baseline.ts';
+import { hasClosedLoop } from '../baseline/rates.ts';
+import { calibratedBy, demandAt } from '../estimate/calibration.ts';
+import { shareOfLimit } from '../estimate/estimate.ts';
+import { topologyFrom } from '../estimate/topology.ts';
+import type { Simulator } from '../simulator.ts';
+import { missedOf } from '../verdicts/judge.ts';
 import {
+  describeMiss,
+  isAboutServing,
   type Limits,
   type SimulatedState,
   withPeakAfterLoss,
   withSurvivors,
-} from '../choice/after-loss.ts';
-import { latencyFactorsOf } from '../choice/correction.ts';
-import { describeMiss, isAboutServing, p99Of } from '../choice/surviving-run.ts';
-import { servingKey, successorsAfter } from '../choice/surviving-state.ts';
-import type { DesignReviewRow } from '../result.ts';
+} from './after-loss.ts';
 import type { FailureRuns } from './failures.ts';
+import { latencyFactorsOf, p99Of } from './latency.ts';
 import { judgeLoad, type LoadRuns } from './load.ts';
+import type { DesignReviewRow } from './result.ts';
+import { servingKey, successorsAfter } from './surviving-state.ts';
 import { serversOf } from './windows.ts';
 
 /** Returns a row with the state that its loss leaves at one peak. */

@@ -1,23 +1,23 @@
 /** Brings the jobs that start outside a scenario's duration into a study. */
 
-import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
-import { quotedName } from '../../../measure/names.ts';
-import { type Warning, warnIf } from '../../../measure/warnings.ts';
-import { isAbout } from '../../../scenario/checks/concerns.ts';
-import type { Scenario } from '../../../scenario/model.ts';
-import { clockText, loadAt, offersLoad } from '../../../scenario/offered-load.ts';
-import { listed } from '../../../scenario/problem.ts';
-import { writeDuration } from '../../../scenario/units.ts';
-import type { Run } from '../../../scenario/variants.ts';
-import type { ClientGroup } from '../../../scenario/workload-model.ts';
-import { DAY } from '../../../workload/load-curve.ts';
-import type { Baseline } from '../../baseline/baseline.ts';
-import { changesOf } from '../../baseline/load.ts';
-import { isJob, jobTimes } from '../../baseline/load-profile.ts';
-import { deriveOrThrow } from '../../experiments/executor.ts';
-import { hasScheduledEvents } from '../../shortcuts/held-peak.ts';
-import type { Changes, Sample, Simulator } from '../../simulator.ts';
-import { type Judgement, missedOf, undecided } from '../../verdicts/judge.ts';
+import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
+import { quotedName } from '../../measure/names.ts';
+import { type Warning, warnIf } from '../../measure/warnings.ts';
+import { isAbout } from '../../scenario/checks/concerns.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { clockText, loadAt, offersLoad } from '../../scenario/offered-load.ts';
+import { listed } from '../../scenario/problem.ts';
+import { writeDuration } from '../../scenario/units.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { ClientGroup } from '../../scenario/workload-model.ts';
+import { DAY } from '../../workload/load-curve.ts';
+import type { Baseline } from '../baseline/baseline.ts';
+import { changesOf } from '../baseline/load.ts';
+import { isJob, jobTimes } from '../baseline/load-profile.ts';
+import { deriveOrThrow } from '../experiments/executor.ts';
+import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
+import type { Changes, Sample, Simulator } from '../simulator.ts';
+import { type Judgement, missedOf, undecided } from '../verdicts/judge.ts';
 import { type JobsOutcome, runWithJobs, UNTESTED_JOBS, wholeLoadOf } from './jobs.ts';
 
 /** Each move of the clock costs as many runs as the scenario itself. */

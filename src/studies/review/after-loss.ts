@@ -3,25 +3,33 @@
  * count. The search for a machine and the rows of the review both use this judgement.
  */
 
-import { judgeFigures } from '../../../run/judge/judge.ts';
-import type { Scenario } from '../../../scenario/model.ts';
-import { latencyMisses, type Shortfall, stateTexts } from '../../estimate/checks.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import { judgeFigures } from '../../run/judge/judge.ts';
+import { isAbout } from '../../scenario/checks/concerns.ts';
+import type { Comparison } from '../../scenario/checks/expression.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import type { Run } from '../../scenario/variants.ts';
+import {
+  latencyMisses,
+  missesIn,
+  type Shortfall,
+  stateTexts,
+  worstOf,
+} from '../estimate/checks.ts';
 import {
   type Estimate,
   type EstimatedResource,
   estimate,
   resourcesOf,
   shareOfLimit,
-} from '../../estimate/estimate.ts';
-import type { Situation } from '../../estimate/server.ts';
-import type { Member, Topology } from '../../estimate/topology.ts';
-import { lacksZones } from '../../failover/region-loss.ts';
-import type { ReviewedLoss, ReviewRow } from '../../failover/review-row.ts';
-import type { Judgement } from '../../verdicts/judge.ts';
-import { listCovered } from '../../verdicts/survival.ts';
-import type { DesignReviewRow } from '../result.ts';
-import { missesIn, type Need, worstOf } from './appraisal.ts';
-import { expectedReview } from './expected-review.ts';
+} from '../estimate/estimate.ts';
+import type { Situation } from '../estimate/server.ts';
+import type { Member, Topology } from '../estimate/topology.ts';
+import { lacksZones } from '../failover/region-loss.ts';
+import type { ReviewedLoss, ReviewRow } from '../failover/review-row.ts';
+import type { Judgement } from '../verdicts/judge.ts';
+import { listCovered } from '../verdicts/survival.ts';
+import type { DesignReviewRow, RequiredSurvival } from './result.ts';
 import {
   isReader,
   type Loss,
@@ -48,8 +56,14 @@ export interface Aftermath {
 }
 
 /** The limits on a surviving state, and what runs have shown about its estimate. */
-export interface Limits
-  extends Pick<Need, 'checks' | 'defaultLimit' | 'latencyFactors' | 'factorsAfterLoss'> {
+export interface Limits {
+  readonly checks: readonly Comparison[];
+  /** The text of the check that stands in for a latency limit of the user's, if one does. */
+  readonly defaultLimit: string | null;
+  /** By metric, the factor by which a run's latency exceeded the corrected estimate. */
+  readonly latencyFactors: ReadonlyMap<string, number>;
+  /** The same for each state after a loss that has had its own run, by its `servingKey`. */
+  readonly factorsAfterLoss: ReadonlyMap<string, Limits['latencyFactors']>;
   /** By resource, the estimated share of its limit at which a run has carried the peak. */
   readonly provenShares?: ReadonlyMap<string, number>;
   /** Set if some clients have no rate. */
@@ -58,55 +72,12 @@ export interface Limits
   nameOf?(resource: string): string;
 }
 
-const EVENTS: Readonly<Record<ReviewedLoss, string>> = {
-  host: 'a lost host',
-  zone: 'a lost zone',
-  region: 'a lost region',
-  replica: 'a lost replica',
-  mistake: 'a restore',
-};
-
 /** Whether a scenario requires the peak to be carried after this loss. A replica is a host too. */
 export function mustSurvive({ drill }: Scenario, loss: ReviewedLoss): boolean {
   return Boolean(drill?.survive && [...listCovered(drill.survive.loss), 'replica'].includes(loss));
 }
 
-/** Returns the rows of the losses that a design must survive, and from which it can recover. */
-export function requiredLosses(need: Need): ReviewRow[] {
-  const { scenario } = need.run;
-  if (!scenario.drill?.survive) return [];
-  const { review } = expectedReview(need);
-  return review.filter(({ loss, method }) => method !== 'none' && mustSurvive(scenario, loss));
-}
-
-/**
- * Judges the states that a design must survive. Without such a requirement, the loss of a replica
- * must still saturate no other server.
- */
-export function judgeLosses(need: Need, peaks: readonly Estimate[]): Aftermath {
-  const required = requiredLosses(need);
-  const all = peaks.flatMap(({ situation }) => {
-    const losses = required.length > 0 ? required : lossesOf('replica', situation.topology);
-    const seen = new Set([describeState(situation, situation)]);
-    return losses.flatMap((loss) => {
-      const after = situationAfter(loss, situation);
-      const state = describeState(after, situation);
-      if (seen.has(state)) return [];
-
-      seen.add(state);
-      const { saturation, slowness } = judgeState(need, after, situation);
-      const named = (found: Shortfall | null) =>
-        found && { ...found, text: `after ${EVENTS[loss.loss]}, ${found.text}` };
-      return { saturation: named(saturation), slowness: required[0] ? named(slowness) : null };
-    });
-  });
-  return {
-    saturation: worstOf(all.flatMap(({ saturation }) => saturation ?? [])),
-    slowness: worstOf(all.flatMap(({ slowness }) => slowness ?? [])),
-  };
-}
-
-function judgeState(
+export function judgeState(
   need: Limits,
   after: Situation,
   healthy: Situation,
@@ -206,7 +177,7 @@ export function withPeakAfterLoss(
 export function statedChecks({
   checks,
   defaultLimit,
-}: Pick<Need, 'checks' | 'defaultLimit'>): Need['checks'] {
+}: Pick<Limits, 'checks' | 'defaultLimit'>): Limits['checks'] {
   return checks.filter(({ text }) => text !== defaultLimit);
 }
 
@@ -225,7 +196,7 @@ function leftBy(loss: Loss, situation: Situation): Situation {
 }
 
 /** Returns the losses of one kind that may take different readers away. */
-function lossesOf(loss: ReviewedLoss, { members }: Topology): Loss[] {
+export function lossesOf(loss: ReviewedLoss, { members }: Topology): Loss[] {
   const lossOf = (lost: readonly Member[]): Loss => {
     return { loss, lostServers: lost.map(({ name }) => name), method: 'promotion' };
   };
@@ -238,17 +209,22 @@ function lossesOf(loss: ReviewedLoss, { members }: Topology): Loss[] {
   return zones.map((zone) => lossOf(members.filter((each) => each.zone === zone)));
 }
 
-/** Whether standbys serve reads, so that a loss can add to the work of the other servers. */
-export function hasReaders({ situation }: Estimate): boolean {
-  return countReaders(situation) > 0;
-}
-
-function countReaders({ topology: { members, routes } }: Situation): number {
+export function countReaders({ topology: { members, routes } }: Situation): number {
   const isUsed = [...routes.values()].some(({ standbyReads }) => standbyReads > 0);
   return isUsed ? members.filter(isReader).length : 0;
 }
 
-/** Returns a text that is equal for states which serve the load alike. */
-function describeState(state: Situation, healthy: Situation): string {
-  return `${servingKey(state, healthy)} ${countReaders(state)}`;
+/** Whether a check decides if the peak is carried, as one on lag or cost does not. */
+export function isAboutServing(check: Comparison): boolean {
+  return isAbout(check, 'latency') || isAbout(check, 'throughput');
+}
+
+export function describeMiss([first]: readonly Judgement[]): string | null {
+  return first ? `it misses ${first.text}` : null;
+}
+
+export function survivalIn({ scenario }: Run): RequiredSurvival | null {
+  if (!scenario.drill?.survive) return null;
+  const { loss, rto, rpo } = scenario.drill.survive;
+  return { loss, rto: rto && toSeconds(rto), rpo: rpo && toSeconds(rpo) };
 }

@@ -1,52 +1,46 @@
 /** Runs a file without a failure, and judges its requirements on load and cost. */
 
-import { formatPercent } from '../../../kernel/format.ts';
-import { toSeconds } from '../../../kernel/time.ts';
-import type { Metric } from '../../../measure/resolve.ts';
-import { SATURATED } from '../../../measure/utilization/resources.ts';
-import type { Warning } from '../../../measure/warnings.ts';
-import type { CheckRequirement } from '../../../run/requirements.ts';
-import { checkedMetrics, isAbout } from '../../../scenario/checks/concerns.ts';
-import type { Run } from '../../../scenario/variants.ts';
-import { type Baseline, baselineOf } from '../../baseline/baseline.ts';
-import { meanLoadOf } from '../../baseline/mean-load.ts';
-import { hasClosedLoop } from '../../baseline/rates.ts';
-import { conduct, conductOne } from '../../experiments/executor.ts';
-import {
-  type EveryJob,
-  runEveryJob,
-  withEveryJob,
-} from '../../hardware-search/common/every-job.ts';
-import {
-  costOfWhole,
-  findSaturation,
-  type JobsOutcome,
-} from '../../hardware-search/common/jobs.ts';
-import {
-  devicesIn,
-  excessesOver,
-  type Margin,
-  thinMarginText,
-} from '../../hardware-search/common/margin.ts';
-import { isSteady } from '../../hardware-search/implied.ts';
-import { inLockstep } from '../../lockstep.ts';
-import { warmStart } from '../../shortcuts/start.ts';
-import type { Sample, Simulator } from '../../simulator.ts';
+import { formatPercent } from '../../kernel/format.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import type { Metric } from '../../measure/resolve.ts';
+import { SATURATED } from '../../measure/utilization/resources.ts';
+import type { Warning } from '../../measure/warnings.ts';
+import type { CheckRequirement } from '../../run/requirements.ts';
+import { checkedMetrics, isAbout } from '../../scenario/checks/concerns.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { type Baseline, baselineOf } from '../baseline/baseline.ts';
+import { meanLoadOf } from '../baseline/mean-load.ts';
+import { hasClosedLoop } from '../baseline/rates.ts';
+import { conduct, conductOne } from '../experiments/executor.ts';
+import { inLockstep } from '../lockstep.ts';
+import { warmStart } from '../shortcuts/start.ts';
+import type { Sample, Simulator } from '../simulator.ts';
 import {
   isFloor,
   isLeftOpen,
+  isSteady,
   type Judgement,
   judge,
   missedOf,
   undecided,
-} from '../../verdicts/judge.ts';
-import { unsustained } from '../../verdicts/overload.ts';
-import { type Checks, typicalRuns, typicalWindows } from '../../verdicts/seeds.ts';
-import { bottleneck, type Resource } from '../../verdicts/utilization.ts';
-import { cyclesAfter, limitsLeftOpen, understatesTail } from '../choice/write-back.ts';
-import { marginOf } from '../target.ts';
+} from '../verdicts/judge.ts';
+import { unsustained } from '../verdicts/overload.ts';
+import { type Checks, typicalRuns, typicalWindows } from '../verdicts/seeds.ts';
+import { bottleneck, type Resource } from '../verdicts/utilization.ts';
 import { findSlowBackupLink } from './backup-links.ts';
+import { type EveryJob, runEveryJob, withEveryJob } from './every-job.ts';
+import { costOfWhole, findSaturation, type JobsOutcome } from './jobs.ts';
+import {
+  devicesIn,
+  excessesOver,
+  type Margin,
+  marginFor,
+  thinMarginText,
+  USUAL_CPU_TARGET,
+} from './margin.ts';
+import { sizeSectionOf } from './size-section.ts';
 import { atWorst, type PeakRuns, runPeak } from './windows.ts';
+import { cyclesAfter, limitsLeftOpen, understatesTail } from './write-back.ts';
 
 export interface LoadRuns {
   /** The baseline at the file's own time of day. */
@@ -116,8 +110,9 @@ export async function runLoad(
   if (billed === undefined) throw new Error('a baseline has at least one peak');
   const jobs = await runEveryJob(everyJob, simulator, seed, windows);
   // `--utilization` sizes machines, so for given ones it only sets the threshold of a warning.
-  const asked = marginOf(run, utilization === undefined ? {} : { utilization });
-  const margin = { ...asked, isStated: marginOf(run, {}).isStated };
+  const section = sizeSectionOf(run.values);
+  const asked = marginFor(section, USUAL_CPU_TARGET, utilization);
+  const margin = { ...asked, isStated: section?.max_utilization !== undefined };
   const overload =
     (await findOverload(windows, margin, seed, simulator)) ??
     jobs.dropped ??

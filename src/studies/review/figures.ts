@@ -1,19 +1,19 @@
 /** Reads the figures of each server and each client group from the runs of a file. */
 
-import { quotedName } from '../../../measure/names.ts';
-import { read } from '../../../measure/reading.ts';
-import { isLatency, type Metric } from '../../../measure/resolve.ts';
-import { checkedMetrics } from '../../../scenario/checks/concerns.ts';
-import type { Scenario } from '../../../scenario/model.ts';
-import { listed } from '../../../scenario/problem.ts';
-import { hasTablesOnDisk, machineOf } from '../../../scenario/server-machine.ts';
-import { NEAR_MISS } from '../../hardware-search/common/margin.ts';
-import { diskLabel } from '../../hardware-search/labels.ts';
-import type { Sample } from '../../simulator.ts';
-import type { Judgement } from '../../verdicts/judge.ts';
-import { diskDemand } from '../../verdicts/utilization.ts';
-import { serverMachineName } from '../choice/neighbours.ts';
-import { type LatencyKind, latencyMetric, latencyOf } from '../figures.ts';
+import { quotedName } from '../../measure/names.ts';
+import { read } from '../../measure/reading.ts';
+import { isLatency, type Metric } from '../../measure/resolve.ts';
+import { checkedMetrics } from '../../scenario/checks/concerns.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { listed } from '../../scenario/problem.ts';
+import { hasTablesOnDisk, machineOf } from '../../scenario/server-machine.ts';
+import type { Sample } from '../simulator.ts';
+import type { Judgement } from '../verdicts/judge.ts';
+import { NEAR_MISS } from '../verdicts/noise.ts';
+import { diskDemand } from '../verdicts/utilization.ts';
+import { diskLabel, serverMachineName } from './labels.ts';
+import type { LatencyKind } from './latency.ts';
+import { latencyMetric, latencyOf } from './latency.ts';
 import { isOfGroup, type LoadRuns } from './load.ts';
 import type { GroupFigures, MeasuredLatency, ServerFigures } from './result.ts';
 

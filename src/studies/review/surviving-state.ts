@@ -1,15 +1,15 @@
 /** Works out which servers are left after a loss, in which roles, and where the clients run. */
 
-import { daemonsOf } from '../../../components/catalog.ts';
-import { awaitedByManager } from '../../../components/failures/synchronous-choices.ts';
-import { managerOf } from '../../../components/managers/catalog.ts';
-import type { Scenario, Server } from '../../../scenario/model.ts';
-import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
-import { machineOf } from '../../../scenario/server-machine.ts';
-import { mapValues } from '../../baseline/scenario-copies.ts';
-import type { Situation } from '../../estimate/server.ts';
-import { type Member, readShareOf, serverNamed, type Topology } from '../../estimate/topology.ts';
-import type { Protection, ReviewRow } from '../../failover/review-row.ts';
+import { daemonsOf } from '../../components/catalog.ts';
+import { awaitedByManager } from '../../components/failures/synchronous-choices.ts';
+import { managerOf } from '../../components/managers/catalog.ts';
+import type { Scenario, Server } from '../../scenario/model.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
+import { machineOf } from '../../scenario/server-machine.ts';
+import { mapValues } from '../baseline/scenario-copies.ts';
+import type { Situation } from '../estimate/server.ts';
+import { type Member, readShareOf, serverNamed, type Topology } from '../estimate/topology.ts';
+import type { Protection, ReviewRow } from '../failover/review-row.ts';
 
 export type Loss = Pick<ReviewRow, 'loss' | 'lostServers' | 'method'> & {
   /** The standby that takes over; default a near one, preferably synchronous or without readers. */

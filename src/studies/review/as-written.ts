@@ -1,39 +1,37 @@
 /** Reviews a topology as it is written. Every figure comes from runs of that scenario. */
 
-import { responseOf } from '../../../components/failures/catalog.ts';
-import { isOnOwnMachines } from '../../../components/wiring/own-prices.ts';
-import { cloudOf } from '../../../hardware/presets/clouds.ts';
-import { read } from '../../../measure/reading.ts';
-import { codedWarnings, type Warning, warnIf } from '../../../measure/warnings.ts';
-import { assumedFields, assumptionsOf } from '../../../run/assumptions.ts';
-import { isOwnSite } from '../../../run/billing/own-sites.ts';
-import { matchField } from '../../../run/match-warnings.ts';
-import { requirementsOf } from '../../../run/requirements.ts';
-import { valueOfKey } from '../../../scenario/assumptions/stored.ts';
-import { lastingGaps } from '../../../scenario/lint/gaps.ts';
-import { listed } from '../../../scenario/problem.ts';
-import type { Run } from '../../../scenario/variants.ts';
-import { deriveOrThrow } from '../../experiments/executor.ts';
-import { secondsOf } from '../../failover/range.ts';
-import { regionsOf } from '../../failover/region-loss.ts';
-import { withSlowestChoice } from '../../failover/repeats/choices.ts';
-import { hasBackups } from '../../failover/restore.ts';
-import { untestedJobWarnings } from '../../hardware-search/common/every-job.ts';
-import { chooseOpenHardware, type OpenHardwareOptions } from '../../hardware-search/open/choose.ts';
-import type { OnStep } from '../../progress.ts';
-import type { Simulator } from '../../simulator.ts';
-import { withGaps } from '../../verdicts/gaps.ts';
-import { noiseWarnings } from '../../verdicts/seeds.ts';
-import { survivalIn } from '../compare.ts';
-import { latencyOf, verdictOf } from '../figures.ts';
-import { siteLossOf } from '../sites.ts';
-import { ALLOWED_FOR, warningsByName } from '../warnings.ts';
+import { responseOf } from '../../components/failures/catalog.ts';
+import { isOnOwnMachines } from '../../components/wiring/own-prices.ts';
+import { cloudOf } from '../../hardware/presets/clouds.ts';
+import { read } from '../../measure/reading.ts';
+import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
+import { assumedFields, assumptionsOf } from '../../run/assumptions.ts';
+import { isOwnSite } from '../../run/billing/own-sites.ts';
+import { matchField } from '../../run/match-warnings.ts';
+import { requirementsOf } from '../../run/requirements.ts';
+import { valueOfKey } from '../../scenario/assumptions/stored.ts';
+import { lastingGaps } from '../../scenario/lint/gaps.ts';
+import { listed } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { secondsOf } from '../failover/range.ts';
+import { regionsOf } from '../failover/region-loss.ts';
+import { withSlowestChoice } from '../failover/repeats/choices.ts';
+import { hasBackups } from '../failover/restore.ts';
+import type { OnStep } from '../progress.ts';
+import type { Simulator } from '../simulator.ts';
+import { withGaps } from '../verdicts/gaps.ts';
+import { noiseWarnings } from '../verdicts/seeds.ts';
+import { survivalIn } from './after-loss.ts';
+import { untestedJobWarnings } from './every-job.ts';
 import { runFailures, withoutFailures } from './failures.ts';
 import { describeUnmeasured, listClientGroups, listMachines } from './figures.ts';
+import { latencyOf } from './latency.ts';
 import { judgeLoad, judgeMargin, type LoadRuns, marginWarnings, runLoad } from './load.ts';
 import { questionOf } from './question.ts';
 import type { BuiltTopology, GroupFigures, ReviewedTopology, WrittenComparison } from './result.ts';
 import { withPeaks } from './survivors.ts';
+import { verdictOf } from './verdict.ts';
+import { ALLOWED_FOR, warningsByName } from './warnings.ts';
 
 export interface ReviewOptions extends Pick<ReviewedTopology, 'name' | 'kind' | 'seed'> {
   /** Default the run's title. */
@@ -58,20 +56,6 @@ export interface Reviewed {
   readonly review: ReviewedTopology;
   /** The scenario that was run; absent for a design that cannot be built. */
   readonly run?: Run;
-}
-
-/** Reviews a run of a file, after it has chosen the machine that the file leaves open, if any. */
-export async function reviewFile(
-  given: Run,
-  simulator: Simulator,
-  options: ReviewOptions & OpenHardwareOptions & { readonly survivesSite?: boolean },
-): Promise<Reviewed> {
-  const site = options.survivesSite ? { 'drill.survive.loss': siteLossOf(given) } : {};
-  const asked = await deriveOrThrow(simulator, given, site);
-  const { run, choice } = await chooseOpenHardware(asked, simulator, options);
-  const review = await reviewAsWritten(run, simulator, options);
-  const figures = { ...review.figures, ...(choice && { openHardware: choice }) };
-  return { run, review: { ...review, figures } };
 }
 
 /** Throws `CannotStudy` if the scenario cannot be shortened. */

@@ -1,20 +1,20 @@
 /** Runs the peaks of a file for long enough that its small client groups are measured too. */
 
-import { toSeconds } from '../../../kernel/time.ts';
-import { read } from '../../../measure/reading.ts';
-import { isLatency, resolveMetric } from '../../../measure/resolve.ts';
-import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
-import type { Run } from '../../../scenario/variants.ts';
-import type { ClientGroup } from '../../../scenario/workload-model.ts';
-import type { Baseline, Peak } from '../../baseline/baseline.ts';
-import { changesOf, scaleGroup } from '../../baseline/load.ts';
-import { isJob } from '../../baseline/load-profile.ts';
-import { ratesAt, totalOf } from '../../baseline/rates.ts';
-import { sumOf } from '../../estimate/demand.ts';
-import { type Topology, topologyFrom } from '../../estimate/topology.ts';
-import { conductOne, deriveOrThrow, prepareOrThrow } from '../../experiments/executor.ts';
-import { longerWarmup, timedWindow } from '../../shortcuts/window.ts';
-import type { Sample, Simulator } from '../../simulator.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import { read } from '../../measure/reading.ts';
+import { isLatency, resolveMetric } from '../../measure/resolve.ts';
+import { roundTripSeconds } from '../../scenario/resolve/network.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { ClientGroup } from '../../scenario/workload-model.ts';
+import type { Baseline, Peak } from '../baseline/baseline.ts';
+import { changesOf, scaleGroup } from '../baseline/load.ts';
+import { isJob } from '../baseline/load-profile.ts';
+import { ratesAt, totalOf } from '../baseline/rates.ts';
+import { sumOf } from '../estimate/demand.ts';
+import { type Topology, topologyFrom } from '../estimate/topology.ts';
+import { conductOne, deriveOrThrow, prepareOrThrow } from '../experiments/executor.ts';
+import { longerWarmup, timedWindow } from '../shortcuts/window.ts';
+import type { Sample, Simulator } from '../simulator.ts';
 
 export interface PeakRuns {
   /** A window with the whole load. */

@@ -1,26 +1,26 @@
 /** Runs a scenario with jobs whole, because jobs that meet each other show in no window. */
 
-import { formatPercent, significant } from '../../../kernel/format.ts';
-import { toSeconds } from '../../../kernel/time.ts';
-import { requirementOf } from '../../../run/requirements.ts';
-import { checkedMetrics } from '../../../scenario/checks/concerns.ts';
-import { meanLoad } from '../../../scenario/offered-load.ts';
-import type { Run } from '../../../scenario/variants.ts';
-import type { Baseline } from '../../baseline/baseline.ts';
-import { workPerTransaction } from '../../baseline/confirmation.ts';
-import { isJob, jobTimes } from '../../baseline/load-profile.ts';
-import { hasClosedLoop, isClosedLoop } from '../../baseline/rates.ts';
-import { sumOf } from '../../estimate/demand.ts';
-import { conductOne } from '../../experiments/executor.ts';
-import { hasScheduledEvents, scheduledText, withoutJobs } from '../../shortcuts/held-peak.ts';
-import { withStallsOf } from '../../shortcuts/lighter-load.ts';
-import { warmStart } from '../../shortcuts/start.ts';
-import { expectedTps } from '../../shortcuts/window.ts';
-import type { Sample, Simulator } from '../../simulator.ts';
-import { isFloor, isLeftOpen, type Judgement, judge } from '../../verdicts/judge.ts';
-import { droppedLoadOf } from '../../verdicts/overload.ts';
-import { isSteady } from '../implied.ts';
-import { describeSaturation, type Margin, NEAR_MISS } from './margin.ts';
+import { formatPercent, significant } from '../../kernel/format.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import { requirementOf } from '../../run/requirements.ts';
+import { checkedMetrics } from '../../scenario/checks/concerns.ts';
+import { meanLoad } from '../../scenario/offered-load.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { Baseline } from '../baseline/baseline.ts';
+import { workPerTransaction } from '../baseline/confirmation.ts';
+import { isJob, jobTimes } from '../baseline/load-profile.ts';
+import { hasClosedLoop, isClosedLoop } from '../baseline/rates.ts';
+import { sumOf } from '../estimate/demand.ts';
+import { conductOne } from '../experiments/executor.ts';
+import { hasScheduledEvents, scheduledText, withoutJobs } from '../shortcuts/held-peak.ts';
+import { withStallsOf } from '../shortcuts/lighter-load.ts';
+import { warmStart } from '../shortcuts/start.ts';
+import { expectedTps } from '../shortcuts/window.ts';
+import type { Sample, Simulator } from '../simulator.ts';
+import { isFloor, isLeftOpen, isSteady, type Judgement, judge } from '../verdicts/judge.ts';
+import { NEAR_MISS } from '../verdicts/noise.ts';
+import { droppedLoadOf } from '../verdicts/overload.ts';
+import { describeSaturation, type Margin } from './margin.ts';
 
 /** The estimated CPU seconds that a whole run should cost, and the most that it may. */
 const WHOLE_WORK = 10;

@@ -1,0 +1,24 @@
+/** Reviews a file, which may leave a machine open. */
+
+import type { Run } from '../../../scenario/variants.ts';
+import { deriveOrThrow } from '../../experiments/executor.ts';
+import type { OpenHardwareOptions } from '../../hardware-search/open/choose.ts';
+import { chooseOpenHardware } from '../../hardware-search/open/choose.ts';
+import type { Reviewed, ReviewOptions } from '../../review/as-written.ts';
+import { reviewAsWritten } from '../../review/as-written.ts';
+import { siteLossOf } from '../../review/sites.ts';
+import type { Simulator } from '../../simulator.ts';
+
+/** Reviews a run of a file, after it has chosen the machine that the file leaves open, if any. */
+export async function reviewFile(
+  given: Run,
+  simulator: Simulator,
+  options: ReviewOptions & OpenHardwareOptions & { readonly survivesSite?: boolean },
+): Promise<Reviewed> {
+  const site = options.survivesSite ? { 'drill.survive.loss': siteLossOf(given) } : {};
+  const asked = await deriveOrThrow(simulator, given, site);
+  const { run, choice } = await chooseOpenHardware(asked, simulator, options);
+  const review = await reviewAsWritten(run, simulator, options);
+  const figures = { ...review.figures, ...(choice && { openHardware: choice }) };
+  return { run, review: { ...review, figures } };
+}
