@@ -60,7 +60,15 @@ const FEWEST_TRANSACTIONS = 400;
 const PILOT_TRANSACTIONS = 1000;
 
 /** The keys that describe only the configuration as written. */
-const OF_THE_FILE = ['title', 'lesson', 'claims', 'observe', 'expect', 'sweep_expect', 'hunt'];
+export const OF_THE_FILE = [
+  'title',
+  'lesson',
+  'claims',
+  'observe',
+  'expect',
+  'sweep_expect',
+  'hunt',
+];
 
 /** Throws `CannotStudy` if the scenario cannot be shortened. */
 export async function baselineOf(

@@ -27,7 +27,7 @@ import type { LatencyKind } from '../review/latency.ts';
 import { latencyOf } from '../review/latency.ts';
 import { peakTarget } from '../review/margin.ts';
 import type { DesignReviewRow, Latency } from '../review/result.ts';
-import { describeChecks, verdictOf } from '../review/verdict.ts';
+import { describeChecks, statusOf } from '../review/verdict.ts';
 import { copyOf, differences } from '../values.ts';
 import { withGaps } from '../verdicts/gaps.ts';
 import {
@@ -97,7 +97,7 @@ export function verdictOn(name: string, examined: Examined, basis: Basis): Verdi
     return unmet ?? judge(each, { peaks: isSteady(each.check) ? atPeaks : [billed] });
   });
   return {
-    ...verdictOf(overloadIn(confirmed), checks),
+    ...statusOf(overloadIn(confirmed), checks),
     figures: {
       ...figures,
       ...headroomIn(confirmed, figures),

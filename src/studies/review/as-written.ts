@@ -1,39 +1,37 @@
-/** Reviews a topology as it is written. Every figure comes from runs of that scenario. */
+/** Shapes the review of a topology for `compare --as-written`. */
 
 import { responseOf } from '../../components/failures/catalog.ts';
 import { isOnOwnMachines } from '../../components/wiring/own-prices.ts';
 import { cloudOf } from '../../hardware/presets/clouds.ts';
-import { read } from '../../measure/reading.ts';
 import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { assumedFields, assumptionsOf } from '../../run/assumptions.ts';
 import { isOwnSite } from '../../run/billing/own-sites.ts';
 import { matchField } from '../../run/match-warnings.ts';
-import { requirementsOf } from '../../run/requirements.ts';
 import { valueOfKey } from '../../scenario/assumptions/stored.ts';
-import { lastingGaps } from '../../scenario/lint/gaps.ts';
 import { listed } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { deriveOrThrow } from '../experiments/executor.ts';
 import { secondsOf } from '../failover/range.ts';
 import { regionsOf } from '../failover/region-loss.ts';
-import { withSlowestChoice } from '../failover/repeats/choices.ts';
 import { hasBackups } from '../failover/restore.ts';
 import type { OnStep } from '../progress.ts';
+import { withoutFaults } from '../shortcuts/window.ts';
 import type { Simulator } from '../simulator.ts';
-import { withGaps } from '../verdicts/gaps.ts';
 import { noiseWarnings } from '../verdicts/seeds.ts';
 import { survivalIn } from './after-loss.ts';
 import { untestedJobWarnings } from './every-job.ts';
-import { runFailures, withoutFailures } from './failures.ts';
-import { describeUnmeasured, listClientGroups, listMachines } from './figures.ts';
 import { latencyOf } from './latency.ts';
-import { judgeLoad, judgeMargin, type LoadRuns, marginWarnings, runLoad } from './load.ts';
+import type { LoadRuns } from './load.ts';
+import { marginFor, thinMarginText, USUAL_CPU_TARGET } from './margin.ts';
 import { questionOf } from './question.ts';
-import type { BuiltTopology, GroupFigures, ReviewedTopology, WrittenComparison } from './result.ts';
-import { withPeaks } from './survivors.ts';
+import type { BuiltTopology, Review, ReviewedTopology, WrittenComparison } from './result.ts';
+import { review } from './review.ts';
+import { sizeSectionOf } from './size-section.ts';
+import type { Verdict } from './verdict.ts';
 import { verdictOf } from './verdict.ts';
 import { ALLOWED_FOR, warningsByName } from './warnings.ts';
 
-export interface ReviewOptions extends Pick<ReviewedTopology, 'name' | 'kind' | 'seed'> {
+export interface WrittenOptions extends Pick<ReviewedTopology, 'name' | 'kind' | 'seed'> {
   /** Default the run's title. */
   readonly summary?: string;
   /** False runs no failure, and so leaves out the recovery table. */
@@ -45,8 +43,6 @@ export interface ReviewOptions extends Pick<ReviewedTopology, 'name' | 'kind' | 
 
 /** The keys that describe one run of a file, which a review does not make. */
 const OF_A_RUN = ['faults', 'invariants', 'expect', 'observe', 'alerts', 'claims'];
-const SKIPPED = 'it needs runs of failures, which --no-availability skips';
-const NOT_WORKING = 'no failure was run, since no transaction completes even without one';
 /** The usual share of a review's time that passes before its failures. */
 const LOAD_SHARE = 0.2;
 /** The usual number of runs for the rows of the recovery table. */
@@ -62,7 +58,7 @@ export interface Reviewed {
 export async function reviewAsWritten(
   run: Run,
   simulator: Simulator,
-  options: ReviewOptions,
+  options: WrittenOptions,
 ): Promise<BuiltTopology> {
   const { name, kind, seed, summary = run.title, availability = true, onStep } = options;
   const { scenario, values } = run;
@@ -70,82 +66,70 @@ export async function reviewAsWritten(
   const ownSites = regionsOf(scenario).filter((each) => isOwnSite(scenario, each));
   const [region = '', ...otherRegions] = regionsOf(scenario);
   const isOwn = isOnOwnMachines(values) || ownSites.length === 1 + otherRegions.length;
-  const load = await runLoad(await withSlowestChoice(run, simulator), simulator, options);
-  const baseline = load.given;
 
-  const requirements = requirementsOf(scenario);
-  const isWorking = load.loaded.some(({ result }) => read(result.metrics).exceeds('latency.count'));
-  if (availability) onStep?.(`failing the parts of ${name}`, { until: 1, runs: FAILURE_RUNS });
-  const question = { requirements, lacksSpare: isOnOwnMachines(values) };
-  const failures =
-    availability && isWorking
-      ? await withPeaks(await runFailures(baseline, question, simulator), load, simulator)
-      : withoutFailures(availability ? NOT_WORKING : SKIPPED);
+  const onRecovery = () =>
+    onStep?.(`failing the parts of ${name}`, { until: 1, runs: FAILURE_RUNS });
+  const asked = { depth: 'confirm', seed, recovery: availability, onRecovery } as const;
+  const calm = await deriveOrThrow(simulator, run, scenario.faults[0] ? withoutFaults(run) : {});
+  const { review: found, runs } = await review(calm, asked, simulator);
+  const { machines, bill } = found;
 
-  const simulated = requirements.map((each) =>
-    each.needs === 'window' || each.needs === 'duration'
-      ? judgeLoad(each, load)
-      : failures.judge(each),
-  );
-  const checks = [
-    ...withGaps(simulated, requirements, lastingGaps(scenario), load.loaded),
-    ...judgeMargin(load),
-  ];
-  const machines = listMachines(scenario, load);
-  const clientGroups = listClientGroups(scenario, load, checks);
-  const { bill, metrics } = load.billed.result;
+  // `--utilization` sizes machines, so for given ones it only sets the threshold of a warning.
+  const section = sizeSectionOf(values);
+  const isStated = section?.max_utilization !== undefined;
+  const margin = { ...marginFor(section, USUAL_CPU_TARGET, options.utilization), isStated };
+  const verdict = verdictOf(found, margin);
   const isResponseGiven = valueOfKey(values, 'drill.response') !== undefined;
   return {
     name,
     kind,
     summary,
     seed,
-    ...withUnmeasured(verdictOf(load.overload, checks), clientGroups),
+    status: verdict.status,
+    reason: verdict.reason,
     requiredSurvival: survivalIn(run),
     figures: {
-      question: questionOf(baseline, load),
+      question: questionOf(runs.given, runs),
       servers: machines.length,
       machines,
-      clientGroups,
+      clientGroups: found.groups,
       region,
       otherRegions,
       cloud: isOwn ? 'own' : (cloudOf(region) ?? 'aws'),
       ownSites,
       cpuUtilization: Math.max(...machines.map((each) => each.cpuUtilization)),
       diskUtilization: Math.max(...machines.map((each) => each.diskUtilization)),
-      readLatency: latencyOf(load.loaded, 'read'),
-      writeLatency: latencyOf(load.loaded, 'write'),
-      ...failures.figures,
+      readLatency: latencyOf(runs.loaded, 'read'),
+      writeLatency: latencyOf(runs.loaded, 'write'),
+      ...found.recovery,
       responseTime: secondsOf(responseOf(scenario)),
       ...(isResponseGiven && { isResponseGiven }),
       hasBackups: hasBackups(scenario),
-      monthly: read(metrics).value('cost.monthly'),
+      monthly: found.monthly,
       missingPrices: [
         ...new Set(bill.flatMap(({ monthly, priceKey }) => (monthly === null ? priceKey : []))),
       ],
       bill,
     },
-    checks,
+    checks: verdict.checks,
     assumed: assumptionsOf(run),
     ...matchField(scenario),
     warningDetails: [
       ...leftOutWarnings(run),
-      ...failures.warnings,
+      ...found.recoveryWarnings,
       // A design was sized for the margin of its comparison, which gives that warning.
-      ...(kind === 'design' ? [] : marginWarnings(load)),
-      ...noiseWarnings('the hardware', load.close),
-      ...loadWarnings(load),
+      ...(kind === 'design' || isStated ? [] : marginWarnings(found, verdict)),
+      ...noiseWarnings('the hardware', found.close),
+      ...loadWarnings(runs),
     ],
   };
 }
 
-type Verdict = Pick<ReviewedTopology, 'status' | 'reason'>;
-
-/** Leaves a passing verdict undecided if the load of a client group was not measured. */
-function withUnmeasured(verdict: Verdict, groups: readonly GroupFigures[]): Verdict {
-  const why = describeUnmeasured(groups);
-  if (why === null || verdict.status !== 'meets') return verdict;
-  return { status: 'undecided', reason: `undecided: ${why}` };
+/** Warns of a file that carries its load, but exceeds the usual margin. */
+function marginWarnings({ resources }: Review, { status, excess }: Verdict): Warning[] {
+  if (status === 'overloaded' || excess === null) return [];
+  const cpu = resources.find(({ kind }) => kind === 'cpu')?.utilization ?? 0;
+  return [{ code: 'thin-margin', cpu, text: thinMarginText(excess) }];
 }
 
 function leftOutWarnings({ values }: Run): Warning[] {

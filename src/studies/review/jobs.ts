@@ -11,6 +11,7 @@ import { workPerTransaction } from '../baseline/confirmation.ts';
 import { isJob, jobTimes } from '../baseline/load-profile.ts';
 import { hasClosedLoop, isClosedLoop } from '../baseline/rates.ts';
 import { sumOf } from '../estimate/demand.ts';
+import { CPU_LIMIT } from '../estimate/server.ts';
 import { conductOne } from '../experiments/executor.ts';
 import { hasScheduledEvents, scheduledText, withoutJobs } from '../shortcuts/held-peak.ts';
 import { withStallsOf } from '../shortcuts/lighter-load.ts';
@@ -20,7 +21,8 @@ import type { Sample, Simulator } from '../simulator.ts';
 import { isFloor, isLeftOpen, isSteady, type Judgement, judge } from '../verdicts/judge.ts';
 import { NEAR_MISS } from '../verdicts/noise.ts';
 import { droppedLoadOf } from '../verdicts/overload.ts';
-import { describeSaturation, type Margin } from './margin.ts';
+import { devicesIn, isSaturated, type Margin } from './margin.ts';
+import type { Saturation } from './result.ts';
 
 /** The estimated CPU seconds that a whole run should cost, and the most that it may. */
 const WHOLE_WORK = 10;
@@ -101,22 +103,37 @@ export function jobsText({ scenario }: Run, load: number): string {
 }
 
 /**
- * Says that the lasting load of a peak saturates a device; null if it does not. A job may fill
- * a server while it runs, so a saturated window is repeated without its jobs. Throws `CannotStudy`.
+ * Returns the utilization of the busiest device under the lasting load of a peak; null below
+ * `CPU_LIMIT`. A job may fill a server while it runs, so such a window is repeated without its
+ * jobs. Throws `CannotStudy`.
  */
+export async function measureSaturation(
+  simulator: Simulator,
+  seed: number,
+  window: Sample,
+): Promise<Saturation | null> {
+  const busiestIn = (sample: Sample) => devicesIn([sample])[0]?.utilization ?? 0;
+  const withJobs = busiestIn(window);
+  if (withJobs < CPU_LIMIT) return null;
+  const { run } = window;
+  const changes = withoutJobs(run);
+  const hasJobs = Object.keys(changes).length > 0;
+  const lasting = busiestIn(hasJobs ? await conductOne(simulator, { run, changes, seed }) : window);
+  if (lasting < CPU_LIMIT) return null;
+  const text = `it is saturated (${formatPercent(lasting)} busy)`;
+  return { utilization: Math.min(withJobs, lasting), text };
+}
+
+/** Says that the lasting load of a peak saturates a device; null if none does. */
 export async function findSaturation(
   simulator: Simulator,
   margin: Margin,
   seed: number,
   windows: readonly Sample[],
 ): Promise<string | null> {
-  for (const window of windows.filter((each) => describeSaturation(margin, [each]) !== null)) {
-    const { run } = window;
-    const changes = withoutJobs(run);
-    const hasJobs = Object.keys(changes).length > 0;
-    const lasting = hasJobs ? await conductOne(simulator, { run, changes, seed }) : window;
-    const found = describeSaturation(margin, [lasting]);
-    if (found !== null) return found;
+  for (const window of windows) {
+    const found = await measureSaturation(simulator, seed, window);
+    if (found && isSaturated(margin, found.utilization)) return found.text;
   }
   return null;
 }

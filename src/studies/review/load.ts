@@ -1,14 +1,12 @@
-/** Runs a file without a failure, and judges its requirements on load and cost. */
+/** Runs a scenario without a failure, and judges its requirements on load and cost. */
 
-import { formatPercent } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import type { Metric } from '../../measure/resolve.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
-import type { Warning } from '../../measure/warnings.ts';
 import type { CheckRequirement } from '../../run/requirements.ts';
+import { requirementOf } from '../../run/requirements.ts';
 import { checkedMetrics, isAbout } from '../../scenario/checks/concerns.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { type Baseline, baselineOf } from '../baseline/baseline.ts';
+import type { Baseline } from '../baseline/baseline.ts';
 import { meanLoadOf } from '../baseline/mean-load.ts';
 import { hasClosedLoop } from '../baseline/rates.ts';
 import { conduct, conductOne } from '../experiments/executor.ts';
@@ -25,24 +23,20 @@ import {
   undecided,
 } from '../verdicts/judge.ts';
 import { unsustained } from '../verdicts/overload.ts';
-import { type Checks, typicalRuns, typicalWindows } from '../verdicts/seeds.ts';
-import { bottleneck, type Resource } from '../verdicts/utilization.ts';
+import { type Checks, isClose, typicalRuns, typicalWindows } from '../verdicts/seeds.ts';
+import { bottleneck } from '../verdicts/utilization.ts';
+import { statedChecks } from './after-loss.ts';
 import { findSlowBackupLink } from './backup-links.ts';
+import type { Clock } from './every-job.ts';
 import { type EveryJob, runEveryJob, withEveryJob } from './every-job.ts';
-import { costOfWhole, findSaturation, type JobsOutcome } from './jobs.ts';
-import {
-  devicesIn,
-  excessesOver,
-  type Margin,
-  marginFor,
-  thinMarginText,
-  USUAL_CPU_TARGET,
-} from './margin.ts';
-import { sizeSectionOf } from './size-section.ts';
-import { atWorst, type PeakRuns, runPeak } from './windows.ts';
+import { costOfWhole, type JobsOutcome, measureSaturation } from './jobs.ts';
+import type { KnownWorkload, ReviewOptions } from './options.ts';
+import type { Review, Saturation } from './result.ts';
+import { measureBaseline, placed } from './screen.ts';
+import { atWorst, loadsAt, type PeakRuns, runPeak } from './windows.ts';
 import { cyclesAfter, limitsLeftOpen, understatesTail } from './write-back.ts';
 
-export interface LoadRuns {
+export interface LoadRuns extends Pick<Review, 'depth' | 'overload' | 'saturations' | 'close'> {
   /** The baseline at the file's own time of day. */
   readonly given: Baseline;
   readonly everyJob: EveryJob;
@@ -59,34 +53,50 @@ export interface LoadRuns {
   readonly billed: Sample;
   /** The outcome of the whole scenario with its jobs. */
   readonly jobs: JobsOutcome;
-  readonly margin: Margin;
-  /** Why the servers do not carry the load; null if they do. */
-  readonly overload: string | null;
-  /** The results by seed of each check that is close to its limit. */
-  readonly close: readonly Checks[];
 }
 
 /** A file with at most this many transactions, or this short, is no longer than a window. */
 const SHORT_FILE = { transactions: 4000, seconds: 2 };
 
-/** Throws `CannotStudy`. */
-export async function runLoad(
-  file: Run,
+/** Reads the windows of a baseline. Throws `CannotStudy`. */
+export async function screenLoad(baseline: Baseline, simulator: Simulator): Promise<LoadRuns> {
+  const { peaks: windows, seed } = baseline;
+  const [billed] = windows;
+  if (billed === undefined) throw new Error('a baseline has at least one peak');
+  return {
+    depth: 'screen',
+    given: baseline,
+    everyJob: { baseline, clocks: [], open: [] },
+    peaks: windows.map((window) => ({ window, loads: loadsAt(baseline, window), lighter: null })),
+    windows,
+    loaded: windows,
+    forLimits: [],
+    wholes: [],
+    billed,
+    jobs: { unmet: [], dropped: null, events: [] },
+    close: [],
+    ...(await findOverload(windows, seed, simulator)),
+  };
+}
+
+/** Adds every job, small client groups, other seeds and cycles. Throws `CannotStudy`. */
+export async function confirmLoad(
+  screened: Baseline,
   simulator: Simulator,
-  { seed, utilization }: { readonly seed: number; readonly utilization?: number | undefined },
+  { seed, known, cycle = false, whole = false, defaultLimit = null }: ReviewOptions,
+  earlier?: LoadRuns,
 ): Promise<LoadRuns> {
-  const baselineFor = (each: Run) =>
-    baselineOf(each, simulator, { seed, samplesBuffers: true, opensConnections: true });
-  const given = await baselineFor(file);
-  const { run } = given;
-  const everyJob = await withEveryJob(given, simulator, baselineFor);
+  const { run } = screened;
+  const everyJob = await jobsOf(screened, simulator, known);
   const { baseline, clocks } = everyJob;
+  const given = { ...screened, peaks: screened.peaks.slice(0, clocks[0]?.peaks.length) };
   const first = await inLockstep(simulator, baseline.peaks, (peak, own) =>
     runPeak(baseline, peak, own),
   );
+
+  const slo = statedChecks({ checks: run.scenario.slo.filter(isSteady), defaultLimit });
   const close: Checks[] = [];
   const typical = async (samples: readonly Sample[], repeat = typicalRuns) => {
-    const slo = run.scenario.slo.filter(isSteady);
     const found = await repeat({ slo, seed }, samples, simulator);
     close.push(...found.close);
     return found.samples;
@@ -96,68 +106,101 @@ export async function runLoad(
     typicalWindows,
   );
   const peaks = first.map((each, i) => ({ ...each, window: windows[i] ?? each.window }));
-  const cycles = await typical(await cyclesAfter(windows, simulator, seed, understatesTail));
-  const others = windows.filter((each) => !understatesTail(each));
-  const forLimits = await typical(await cyclesAfter(others, simulator, seed));
+
+  const needsCycle = (window: Sample) => cycle || understatesTail(window);
+  const cycles = await typical(await cyclesAfter(windows, simulator, seed, needsCycle));
+  const judgeIn = (samples: readonly Sample[]) =>
+    slo.map((check) => judge(requirementOf(check), { peaks: samples }));
+  const passes = missedOf(judgeIn([...windows, ...cycles])).length === 0;
+  const isInDoubt = (window: Sample) =>
+    limitsLeftOpen(window).some((text) => text !== defaultLimit) ||
+    (passes && isClose({ slo, seed }, judgeIn([window])));
+  const others = windows.filter((each) => !needsCycle(each));
+  const forLimits = await typical(await cyclesAfter(others, simulator, seed, isInDoubt));
+
   const isShort =
     costOfWhole(baseline).count <= SHORT_FILE.transactions ||
     toSeconds(run.scenario.duration) <= SHORT_FILE.seconds;
   const wholes = await conduct(
     simulator,
-    isShort ? clocks.map((each) => ({ run: each.run, seed, start: warmStart(false) })) : [],
+    isShort || whole
+      ? clocks.map((each) => ({ run: each.run, seed, start: warmStart(false) }))
+      : [],
   );
-  const billed = wholes[0] ?? (await runMeanLoad(given, simulator)) ?? windows[0];
+  const billed = wholes[0] ?? (await runMeanLoad(given, simulator, known)) ?? windows[0];
   if (billed === undefined) throw new Error('a baseline has at least one peak');
   const jobs = await runEveryJob(everyJob, simulator, seed, windows);
-  // `--utilization` sizes machines, so for given ones it only sets the threshold of a warning.
-  const section = sizeSectionOf(run.values);
-  const asked = marginFor(section, USUAL_CPU_TARGET, utilization);
-  const margin = { ...asked, isStated: section?.max_utilization !== undefined };
-  const overload =
-    (await findOverload(windows, margin, seed, simulator)) ??
-    jobs.dropped ??
-    findSlowBackupLink(billed);
-  const loaded = [...windows, ...cycles];
+
+  const isSame = windows.every((each, i) => each === earlier?.windows[i]);
+  const atPeaks = earlier && isSame ? earlier : await findOverload(windows, seed, simulator);
+  const [inCycle] = cycle ? cycles.flatMap((each) => unsustained(each) ?? []) : [];
   return {
+    depth: 'confirm',
     given,
     everyJob,
     peaks,
     windows,
-    loaded,
+    loaded: [...windows, ...cycles],
     forLimits,
     wholes,
     billed,
     jobs,
-    margin,
-    overload,
     close,
+    overload: atPeaks.overload ?? inCycle ?? jobs.dropped ?? findSlowBackupLink(billed),
+    saturations: atPeaks.saturations,
   };
 }
 
+async function jobsOf(
+  baseline: Baseline,
+  simulator: Simulator,
+  known: KnownWorkload | undefined,
+): Promise<EveryJob> {
+  const { run, seed } = baseline;
+  if (!known?.jobs)
+    return withEveryJob(baseline, simulator, (moved) => measureBaseline(moved, simulator, seed));
+  const clocks: Clock[] = [];
+  for (const [i, clock] of known.jobs.clocks.entries())
+    clocks.push({ ...clock, run: i === 0 ? run : await placed(clock.run, known, simulator) });
+  return { baseline, clocks, open: known.jobs.open };
+}
+
 /** Returns null if the first peak has the mean load, or if the server's speed sets the load. */
-async function runMeanLoad(baseline: Baseline, simulator: Simulator): Promise<Sample | null> {
+async function runMeanLoad(
+  baseline: Baseline,
+  simulator: Simulator,
+  known: KnownWorkload | undefined,
+): Promise<Sample | null> {
   if (hasClosedLoop(baseline.run.scenario)) return null;
-  const { window } = await meanLoadOf(baseline, simulator);
+  const window =
+    known?.mean === undefined
+      ? (await meanLoadOf(baseline, simulator)).window
+      : known.mean && (await placed(known.mean, known, simulator));
   return window && conductOne(simulator, { run: window, seed: baseline.seed });
 }
 
 const WITHOUT_RATE = '; clients without a `rate` send as much as they can';
 
-/** Returns why the servers do not carry the load of a peak; null if they do. */
+/** Examines the peaks up to the first that does not keep up. */
 async function findOverload(
   windows: readonly Sample[],
-  margin: Margin,
   seed: number,
   simulator: Simulator,
-): Promise<string | null> {
+): Promise<Pick<Review, 'overload' | 'saturations'>> {
+  const saturations: Saturation[] = [];
   for (const window of windows) {
-    const why = unsustained(window) ?? (await findSaturation(simulator, margin, seed, [window]));
-    if (why === null) continue;
-    const limit = bottleneck(window.run, window.result);
-    const where = limit && limit.utilization >= SATURATED ? `, limited by ${limit.name}` : '';
-    return why + where + (hasClosedLoop(window.run.scenario) ? WITHOUT_RATE : '');
+    const why = unsustained(window);
+    if (why !== null) return { overload: withCause(why, window), saturations };
+    const found = await measureSaturation(simulator, seed, window);
+    if (found) saturations.push({ ...found, text: withCause(found.text, window) });
   }
-  return null;
+  return { overload: null, saturations };
+}
+
+function withCause(why: string, { run, result }: Sample): string {
+  const limit = bottleneck(run, result);
+  const where = limit && limit.utilization >= SATURATED ? `, limited by ${limit.name}` : '';
+  return why + where + (hasClosedLoop(run.scenario) ? WITHOUT_RATE : '');
 }
 
 /** Judges a requirement that needs a `window` or the scenario's `duration`. */
@@ -192,7 +235,9 @@ function judgeAtPeaks(
   });
   const shown = [...loaded, ...longer.map(({ sample }) => sample)];
   const isOpen = peaks.some(({ window }) => limitsLeftOpen(window).includes(text));
-  const atBest = judge(requirement, { peaks: isOpen ? [...shown, ...forLimits] : shown });
+  const inAll = judge(requirement, { peaks: [...shown, ...forLimits] });
+  if (missedOf([inAll]).length > 0) return inAll;
+  const atBest = isOpen ? inAll : judge(requirement, { peaks: shown });
   const mayMiss = longer.some(
     (each) => missedOf([judge(requirement, { peaks: [atWorst(each)] })]).length > 0,
   );
@@ -202,34 +247,6 @@ function judgeAtPeaks(
 const ONLY_WHEN_LIGHTER =
   'the group is too rare to measure at the whole load, and passes only beside a lighter one; ' +
   'use `pgherd run` with a long `duration`';
-
-/** Judges `size.max_utilization`, if the file states it. */
-export function judgeMargin({ margin, windows }: LoadRuns): Judgement[] {
-  const devices = devicesIn(windows);
-  const excess = findExcess(margin, devices);
-  const shown = excess ?? devices.find(({ kind }) => kind === 'cpu' || kind === 'disk');
-  if (!margin.isStated || shown === undefined) return [];
-  const text = `size.max_utilization: ${formatPercent(margin.cpu)}`;
-  const reason = excess && { reason: describeUse(excess) };
-  return [{ text, left: shown.utilization, right: margin.cpu, holds: !excess, ...reason }];
-}
-
-/** Warns of a file that carries its load, but exceeds the usual margin. */
-export function marginWarnings({ margin, windows, overload }: LoadRuns): Warning[] {
-  const devices = devicesIn(windows);
-  const excess = findExcess(margin, devices);
-  if (margin.isStated || overload !== null || excess === undefined) return [];
-  const cpu = devices.find(({ kind }) => kind === 'cpu')?.utilization ?? 0;
-  return [{ code: 'thin-margin', cpu, text: thinMarginText(describeUse(excess)) }];
-}
-
-function findExcess(margin: Margin, devices: readonly Resource[]): Resource | undefined {
-  return devices.find((each) => excessesOver(margin, { resources: [each] }).length > 0);
-}
-
-function describeUse({ name, utilization }: Resource): string {
-  return `${name} is ${formatPercent(utilization)} busy`;
-}
 
 export function isOfGroup({ scope, subject }: Metric, group: string): boolean {
   return scope === 'clients' && subject === group;

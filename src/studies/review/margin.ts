@@ -73,14 +73,9 @@ export function devicesIn(samples: readonly Sample[]): Resource[] {
     .sort((a, b) => b.utilization - a.utilization);
 }
 
-/**
- * Says that a device is too busy to clear a backlog; null if none is. Only a stated margin
- * can allow more than `CPU_LIMIT`.
- */
-export function describeSaturation(margin: Margin, samples: readonly Sample[]): string | null {
-  const [busiest] = devicesIn(samples);
-  if (busiest === undefined || busiest.utilization < Math.max(CPU_LIMIT, margin.cpu)) return null;
-  return `it is saturated (${formatPercent(busiest.utilization)} busy)`;
+/** Whether a device is too busy to clear a backlog. Only a stated margin allows `CPU_LIMIT`. */
+export function isSaturated(margin: Margin, utilization: number): boolean {
+  return utilization >= Math.max(CPU_LIMIT, margin.cpu);
 }
 
 /** Says that hardware carries its load without the margin. `excess` names the resource. */

@@ -1,4 +1,4 @@
-/** The review of topologies as they are written. Its fields are named as those of designs. */
+/** The evidence of a review, and its shape in the JSON of `compare --as-written`. */
 
 import type { Matched } from '../../measure/match.ts';
 import type { RunResult } from '../../measure/result.ts';
@@ -9,6 +9,33 @@ import type { Range } from '../failover/range.ts';
 import type { Protection, ReviewRow } from '../failover/review-row.ts';
 import type { Changes } from '../simulator.ts';
 import type { Judgement } from '../verdicts/judge.ts';
+import type { Checks } from '../verdicts/seeds.ts';
+import type { Resource } from '../verdicts/utilization.ts';
+
+/** All that the runs of one scenario have shown, as plain data. No margin is applied to it. */
+export interface Review extends Pick<TopologyFigures, 'monthly' | 'bill'> {
+  /** After a screening, the bill is that of the first peak, and only steady checks are judged. */
+  readonly depth: 'screen' | 'confirm';
+  /** Why the load cannot go on, whatever the margin; null if it can. */
+  readonly overload: string | null;
+  /** The peaks that keep up, but with a device that has next to no reserve. */
+  readonly saturations: readonly Saturation[];
+  /** The CPUs, disks and other devices at each peak, the busiest first. */
+  readonly resources: readonly Resource[];
+  readonly machines: readonly ServerFigures[];
+  readonly groups: readonly GroupFigures[];
+  readonly recovery: FailureFigures;
+  readonly recoveryWarnings: readonly Warning[];
+  /** One for each requirement, and then the invariants that the scenario's faults break. */
+  readonly checks: readonly Judgement[];
+  /** The results by seed of each check that is close to its limit. */
+  readonly close: readonly Checks[];
+}
+
+export interface Saturation {
+  readonly utilization: number;
+  readonly text: string;
+}
 
 export interface WrittenComparison extends Assumed, Warned {
   readonly isAsWritten: true;

@@ -14,14 +14,18 @@ import {
   isAboutServing,
   type Limits,
   type SimulatedState,
+  statedChecks,
   withPeakAfterLoss,
   withSurvivors,
 } from './after-loss.ts';
 import type { FailureRuns } from './failures.ts';
 import { latencyFactorsOf, p99Of } from './latency.ts';
 import { judgeLoad, type LoadRuns } from './load.ts';
+import { marginFor, USUAL_CPU_TARGET } from './margin.ts';
 import type { DesignReviewRow } from './result.ts';
+import { sizeSectionOf } from './size-section.ts';
 import { servingKey, successorsAfter } from './surviving-state.ts';
+import { overloadOf } from './verdict.ts';
 import { serversOf } from './windows.ts';
 
 /** Returns a row with the state that its loss leaves at one peak. */
@@ -32,12 +36,13 @@ export async function withPeaks(
   failures: FailureRuns,
   load: LoadRuns,
   simulator: Simulator,
+  defaultLimit: string | null,
 ): Promise<FailureRuns> {
   const { figures } = failures;
   if (figures.review.length === 0) return failures;
 
   const { scenario } = load.everyJob.baseline.run;
-  const judges = await judgesOf(load, simulator);
+  const judges = await judgesOf(load, simulator, defaultLimit);
   const judged = (row: DesignReviewRow): DesignReviewRow => {
     const successors = successorsAfter(scenario, row);
     const choices = (successors.length > 0 ? successors : [undefined]).map((successor) =>
@@ -72,12 +77,20 @@ function worseOf(one: DesignReviewRow, other: DesignReviewRow): DesignReviewRow 
 }
 
 /** Returns a judge for each peak, whose estimates the window of that peak has corrected. */
-async function judgesOf(load: LoadRuns, simulator: Simulator): Promise<Judge[]> {
+async function judgesOf(
+  load: LoadRuns,
+  simulator: Simulator,
+  defaultLimit: string | null,
+): Promise<Judge[]> {
   const { baseline } = load.everyJob;
   const { run } = baseline;
   const checks = run.scenario.slo.filter(isAboutServing);
-  const missed = missedOf(checks.map((check) => judgeLoad(requirementOf(check), load)));
-  const miss = load.overload ?? describeMiss(missed);
+  const missed = missedOf(
+    statedChecks({ checks, defaultLimit }).map((check) => judgeLoad(requirementOf(check), load)),
+  );
+  // A scenario that states `size.max_utilization` may allow a saturated server.
+  const margin = marginFor(sizeSectionOf(run.values), USUAL_CPU_TARGET);
+  const miss = overloadOf(load, margin) ?? describeMiss(missed);
   const judges: Judge[] = [];
   for (const [i, peak] of baseline.peaks.entries()) {
     const window = load.windows[i] ?? peak;
@@ -86,7 +99,7 @@ async function judgesOf(load: LoadRuns, simulator: Simulator): Promise<Judge[]> 
     const { situation, resources } = fitted;
     const limits: Limits = {
       checks,
-      defaultLimit: null,
+      defaultLimit,
       isClosed: hasClosedLoop(window.run.scenario),
       latencyFactors: latencyFactorsOf([window], fitted, false),
       factorsAfterLoss: new Map(),

@@ -66,7 +66,7 @@ export async function runPeak(
   simulator: Simulator,
 ): Promise<PeakRuns> {
   const paces = pacesAt(baseline, peak);
-  const loads = new Map(paces.map(({ group, tps }) => [group.name, tps]));
+  const loads = loadsAt(baseline, peak);
   const settling = settlingSeconds(baseline, peak, paces);
   const runFor = async (run: Run, seconds: number) => {
     const shortcuts = [timedWindow(run, seconds, Infinity, peak.length.tps)];
@@ -113,6 +113,11 @@ export async function runPeak(
     return [name, Math.max(1, ...factors)] as const;
   });
   return { window, loads, lighter: { sample, slowdowns: new Map(slowdowns) } };
+}
+
+/** Returns the transactions per second that each group sends at a peak. */
+export function loadsAt(baseline: Baseline, peak: Peak): Map<string, number> {
+  return new Map(pacesAt(baseline, peak).map(({ group, tps }) => [group.name, tps]));
 }
 
 /** Returns the servers that a group's transactions may reach. */

@@ -4,7 +4,7 @@ import type { Run } from '../../../scenario/variants.ts';
 import { deriveOrThrow } from '../../experiments/executor.ts';
 import type { OpenHardwareOptions } from '../../hardware-search/open/choose.ts';
 import { chooseOpenHardware } from '../../hardware-search/open/choose.ts';
-import type { Reviewed, ReviewOptions } from '../../review/as-written.ts';
+import type { Reviewed, WrittenOptions } from '../../review/as-written.ts';
 import { reviewAsWritten } from '../../review/as-written.ts';
 import { siteLossOf } from '../../review/sites.ts';
 import type { Simulator } from '../../simulator.ts';
@@ -13,7 +13,7 @@ import type { Simulator } from '../../simulator.ts';
 export async function reviewFile(
   given: Run,
   simulator: Simulator,
-  options: ReviewOptions & OpenHardwareOptions & { readonly survivesSite?: boolean },
+  options: WrittenOptions & OpenHardwareOptions & { readonly survivesSite?: boolean },
 ): Promise<Reviewed> {
   const site = options.survivesSite ? { 'drill.survive.loss': siteLossOf(given) } : {};
   const asked = await deriveOrThrow(simulator, given, site);

@@ -1,0 +1,40 @@
+/** What a caller asks of a review, and what it may hand in to save runs. */
+
+import type { Run } from '../../scenario/variants.ts';
+import type { Baseline, Peak } from '../baseline/baseline.ts';
+import type { EveryJob } from './every-job.ts';
+import type { Review } from './result.ts';
+
+export interface ReviewOptions {
+  readonly depth: Review['depth'];
+  readonly seed: number;
+  /** Whether a confirmation fails each part of the topology. The scenario's `faults` always run. */
+  readonly recovery: boolean;
+  /** Makes a confirmation run a checkpoint cycle at every peak, and require that it keeps up. */
+  readonly cycle?: boolean;
+  /** Makes a confirmation run the scenario's whole duration, for its totals and its bill. */
+  readonly whole?: boolean;
+  /**
+   * The text of a check of `slo` that the caller has assumed. It gets no further seeds or cycle,
+   * and need not hold during faults or after a loss.
+   */
+  readonly defaultLimit?: string | null;
+  readonly known?: KnownWorkload;
+  /** Called before the parts are failed, which takes most of the time. */
+  onRecovery?(): void;
+}
+
+/** The measurements of a workload, which a search makes once for all its candidates. */
+export interface KnownWorkload extends Pick<Baseline, 'transactions' | 'data'> {
+  /** A window without a result is run. */
+  readonly peaks: readonly (Peak | Omit<Peak, 'result'>)[];
+  /** Set if `peaks` has those of every job. Otherwise a confirmation measures the missing ones. */
+  readonly jobs?: Omit<EveryJob, 'baseline'>;
+  /** The window at the mean load, or null if that is the first peak; by default it is derived. */
+  readonly mean?: Run | null;
+  /**
+   * Gives one of these runs the reviewed topology, so that the results in `peaks` do not count.
+   * Absent if they have that topology already.
+   */
+  place?(template: Run): Promise<Run>;
+}
