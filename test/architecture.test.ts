@@ -263,7 +263,7 @@ describe('import rules', () => {
       importsOf,
     );
     expect(imported).toContain('src/studies/verdicts/judge.ts');
-    expect(imported.filter((path) => path.startsWith('src/studies/hardware-search/'))).toEqual([]);
+    expect(imported.filter((path) => path.startsWith('src/studies/choose/'))).toEqual([]);
   });
 
   test('only the executor calls the simulator and the instruments', () => {

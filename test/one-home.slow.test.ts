@@ -104,12 +104,12 @@ test('there is one threshold of saturation', () => {
 });
 
 test('a search gets the current instance types from `candidateTypes`', () => {
-  const homes = ['components/', 'studies/hardware-search/instance-types', 'studies/designs/today/'];
+  const homes = ['components/', 'studies/choose/instance-types', 'studies/designs/today/'];
   expect(places(/\bcurrentInstances\(/g, ...homes)).toEqual([]);
 });
 
 test('one module decides which machines suit the data', () => {
-  const homes = ['studies/hardware-search/common/suitability', 'studies/designs/choice/cautions'];
+  const homes = ['studies/choose/common/suitability', 'studies/designs/choice/cautions'];
   expect(places(/\bleastMemoryBytes\(|\bburstableCaution\b/g, 'components/', ...homes)).toEqual([]);
 });
 

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { compareDesigns, drill, findSize, loadScenario, localSimulator } from '../../src/index.ts';
-import { deriveChoice } from '../../src/studies/hardware-search/plan.ts';
+import { deriveChoice } from '../../src/studies/choose/plan.ts';
 import { planSizing } from '../../src/studies/size/plan.ts';
 import { choicesOf } from '../../src/studies/size/space.ts';
 

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { DESIGNS } from '../../src/components/wiring/catalog.ts';
 import { compareDesigns, simulate } from '../../src/index.ts';
+import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { appraise, needOf, priced } from '../../src/studies/designs/choice/appraisal.ts';
 import {
@@ -14,7 +15,6 @@ import {
 import { designRun, outlineOf } from '../../src/studies/designs/choice/outline.ts';
 import { readServer } from '../../src/studies/designs/server-names.ts';
 import { PROFILES } from '../../src/studies/designs/workloads/demand.ts';
-import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
 import { marginFor } from '../../src/studies/review/margin.ts';
 
 const GIB = 1024 ** 3;

@@ -1,11 +1,11 @@
 /** Which runs and estimates decide the verdicts of a design review. */
 import { expect, test } from 'vitest';
 import { applicationRun } from '../../scripts/profiles/agreement.ts';
+import { meanShareOf } from '../../src/studies/choose/plan.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
 import { healthyState } from '../../src/studies/designs/choice/surviving-run.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 import { withRuns } from '../../src/studies/designs/today/verdict.ts';
-import { meanShareOf } from '../../src/studies/hardware-search/plan.ts';
 
 const [LATENCY, COST] = ['latency.p99 < 50ms', 'cost.monthly < 10'];
 const sample = (p99) => ({ result: { metrics: { 'latency.p99': p99 } } });

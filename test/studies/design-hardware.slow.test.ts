@@ -4,10 +4,10 @@ import { instancesOnSale } from '../../src/components/wiring/hosting.ts';
 import { findInstance } from '../../src/hardware/presets/instances.ts';
 import { compareDesigns, localSimulator } from '../../src/index.ts';
 import { baselineOf } from '../../src/studies/baseline/baseline.ts';
+import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
+import { currentOf } from '../../src/studies/choose/current.ts';
+import { offersOn } from '../../src/studies/choose/offers.ts';
 import { holdingData, roomNotes, sizeLimit } from '../../src/studies/designs/limits.ts';
-import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
-import { currentOf } from '../../src/studies/hardware-search/current.ts';
-import { offersOn } from '../../src/studies/hardware-search/offers.ts';
 import { loaded } from './size-stub.ts';
 
 const GIB = 1024 ** 3;

@@ -2,10 +2,10 @@
 import { DESIGNS, variationsOf } from '../../src/components/wiring/catalog.ts';
 import { WORKLOADS } from '../../src/components/workloads/catalog.ts';
 import { Random } from '../../src/kernel/index.ts';
+import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
 import { appraise, priced } from '../../src/studies/designs/choice/appraisal.ts';
 import { comparableBill, offersFor } from '../../src/studies/designs/choice/choose.ts';
 import { failsOver, isCandidate, isLossless } from '../../src/studies/designs/winners.ts';
-import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
 import { estimate, estimateEach, estimateOne } from './design-question.ts';
 
 const REGIONS = { aws: 'us-east-1', gcp: 'us-central1', azure: 'eastus' };

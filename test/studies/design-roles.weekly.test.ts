@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { simulate } from '../../src/index.ts';
+import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { appraise, priced } from '../../src/studies/designs/choice/appraisal.ts';
 import {
@@ -16,7 +17,6 @@ import { coordinatorOn } from '../../src/studies/designs/choice/roles.ts';
 import { changedNeed } from '../../src/studies/designs/choice/what-if.ts';
 import { partsOf } from '../../src/studies/designs/entries.ts';
 import { Study } from '../../src/studies/designs/study.ts';
-import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
 import { withSurvivors } from '../../src/studies/review/after-loss.ts';
 
 const GIB = 1024 ** 3;

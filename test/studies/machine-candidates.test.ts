@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { parseDesign } from '../../src/components/wiring/catalog.ts';
 import { currentInstances } from '../../src/components/wiring/hosting.ts';
 import { findInstance } from '../../src/hardware/presets/instances.ts';
-import { favouriteOf } from '../../src/studies/hardware-search/favourite.ts';
-import { candidateTypes } from '../../src/studies/hardware-search/instance-types.ts';
+import { favouriteOf } from '../../src/studies/choose/favourite.ts';
+import { candidateTypes } from '../../src/studies/choose/instance-types.ts';
 import { loaded } from './size-stub.ts';
 
 describe('a current instance type', () => {

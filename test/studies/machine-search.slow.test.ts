@@ -1,7 +1,7 @@
 /** The search for a machine, through `size` and `compare`, on a simulator made of formulas. */
 import { describe, expect, test } from 'vitest';
 import { compareDesigns, findSize } from '../../src/index.ts';
-import { searchMachine } from '../../src/studies/hardware-search/common/machine-search.ts';
+import { searchMachine } from '../../src/studies/choose/common/machine-search.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 

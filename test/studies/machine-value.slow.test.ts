@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { currentInstances } from '../../src/components/wiring/hosting.ts';
+import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { needOf, priced } from '../../src/studies/designs/choice/appraisal.ts';
 import { bestOn, cheapestOffer } from '../../src/studies/designs/choice/choose.ts';
@@ -10,7 +11,6 @@ import { outlineOf } from '../../src/studies/designs/choice/outline.ts';
 import { changedNeed } from '../../src/studies/designs/choice/what-if.ts';
 import { partsOf } from '../../src/studies/designs/entries.ts';
 import { limitOf } from '../../src/studies/estimate/estimate.ts';
-import { suitableTypes } from '../../src/studies/hardware-search/common/suitability.ts';
 import { marginFor } from '../../src/studies/review/margin.ts';
 
 const WEB = { workload: 'web', load: 2050, reads: 0.8, dataBytes: 200 * 1024 ** 3 };

@@ -1,7 +1,7 @@
 /** The choice of an open machine against plain runs of each listed type. */
 import { expect, test } from 'vitest';
+import { chooseOpenHardware } from '../../src/studies/choose/open/choose.ts';
 import { samplesOf } from '../../src/studies/experiments/executor.ts';
-import { chooseOpenHardware } from '../../src/studies/hardware-search/open/choose.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { planSizing } from '../../src/studies/size/plan.ts';
 import { searchWarnings } from '../../src/studies/size/warnings.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { wiringOf } from '../../src/components/wiring/apply.ts';
 import { loadScenario, localSimulator } from '../../src/index.ts';
 import { baselineOf } from '../../src/studies/baseline/baseline.ts';
-import { currentOf } from '../../src/studies/hardware-search/current.ts';
+import { currentOf } from '../../src/studies/choose/current.ts';
 import { pool } from '../../src/studies/ladder/pool.ts';
 import { applyTopology, objectionTo } from '../../src/studies/size/topology.ts';
 

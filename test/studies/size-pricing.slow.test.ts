@@ -1,8 +1,8 @@
 /** A candidate that is priced without a load must be the one that a load and a run would give. */
 import { expect, test } from 'vitest';
-import { USAGE } from '../../src/studies/hardware-search/candidate.ts';
-import { deriveChoice } from '../../src/studies/hardware-search/plan.ts';
-import { candidatesOf } from '../../src/studies/hardware-search/pricing.ts';
+import { USAGE } from '../../src/studies/choose/candidate.ts';
+import { deriveChoice } from '../../src/studies/choose/plan.ts';
+import { candidatesOf } from '../../src/studies/choose/pricing.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { problemsText } from '../../src/studies/simulator.ts';
 import { planSizing } from '../../src/studies/size/plan.ts';

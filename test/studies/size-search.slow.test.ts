@@ -4,7 +4,7 @@ import { findInstance } from '../../src/hardware/presets/instances.ts';
 import { publishedError } from '../../src/measure/error-ranges.ts';
 import { renderSizing } from '../../src/report/terminal/sizing.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
-import { applyGrowth } from '../../src/studies/hardware-search/grown-data.ts';
+import { applyGrowth } from '../../src/studies/choose/grown-data.ts';
 import { findSize } from '../../src/studies/size/size.ts';
 import { copyOf } from '../../src/studies/values.ts';
 import { useFixedErrors } from '../helpers/fixed-errors.ts';

@@ -2,7 +2,7 @@
 import { formatWhole, significant } from '../../kernel/format.ts';
 import { isPoorMatch } from '../../measure/match.ts';
 import type { CapacityEstimate } from '../../studies/capacity/result.ts';
-import type { HardwareEstimate } from '../../studies/hardware-search/choice.ts';
+import type { HardwareEstimate } from '../../studies/choose/choice.ts';
 import { type AssumptionRow, assumptionLines, assumptionRows } from '../assumptions.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { NO_MATCH } from '../match.ts';

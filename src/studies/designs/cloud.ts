@@ -4,7 +4,7 @@ import type { Hosting } from '../../components/wiring/rules.ts';
 import { cloudOf } from '../../hardware/presets/clouds.ts';
 import { findInstance } from '../../hardware/presets/instances.ts';
 import type { Cloud } from '../../hardware/presets/region-prices.ts';
-import type { Current } from '../hardware-search/current.ts';
+import type { Current } from '../choose/current.ts';
 import type { Inputs } from './inputs.ts';
 
 /** Returns a cloud such as `aws`, a third party such as `neon`, or `own`. */

@@ -5,10 +5,10 @@ import { lastingRate } from '../../hardware/presets/volume.ts';
 import { counted, formatBytes, formatPercent, formatWhole } from '../../kernel/format.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
-import type { DiskChoice } from '../hardware-search/choice.ts';
-import type { Current } from '../hardware-search/current.ts';
-import type { Offer } from '../hardware-search/offers.ts';
-import { isLocal, neededBytes, ROOM } from '../hardware-search/volumes.ts';
+import type { DiskChoice } from '../choose/choice.ts';
+import type { Current } from '../choose/current.ts';
+import type { Offer } from '../choose/offers.ts';
+import { isLocal, neededBytes, ROOM } from '../choose/volumes.ts';
 import type { Sample } from '../simulator.ts';
 import { bottleneck } from '../verdicts/utilization.ts';
 

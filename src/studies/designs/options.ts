@@ -3,7 +3,7 @@
 import type { Sites } from '../../components/wiring/sites.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
-import type { HardwareEstimate } from '../hardware-search/choice.ts';
+import type { HardwareEstimate } from '../choose/choice.ts';
 import type { OnStep } from '../progress.ts';
 import type { Application } from './application.ts';
 import type { Growth } from './growth.ts';

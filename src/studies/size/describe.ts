@@ -10,10 +10,10 @@ import type { Machine } from '../../scenario/model.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
-import type { Choice } from '../hardware-search/choice.ts';
-import { waitsForStandby } from '../hardware-search/choice.ts';
-import { type Current, hasDisk, poolsOf } from '../hardware-search/current.ts';
-import { standbysText } from '../hardware-search/labels.ts';
+import type { Choice } from '../choose/choice.ts';
+import { waitsForStandby } from '../choose/choice.ts';
+import { type Current, hasDisk, poolsOf } from '../choose/current.ts';
+import { standbysText } from '../choose/labels.ts';
 import { copyOf } from '../values.ts';
 import { isAboutFailure } from '../verdicts/judge.ts';
 

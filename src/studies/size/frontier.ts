@@ -3,14 +3,14 @@
 import { serviceNamed } from '../../components/services/catalog.ts';
 import { MINUTE } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
+import { judgeAvailability } from '../choose/availability.ts';
+import { type Candidate, setupOf } from '../choose/candidate.ts';
+import { loadFigures } from '../choose/checks.ts';
+import type { Choice } from '../choose/choice.ts';
+import { topologyOf } from '../choose/choice.ts';
+import type { Evaluator } from '../choose/evaluator.ts';
+import { candidatesOf } from '../choose/pricing.ts';
 import type { OptionalPhase } from '../experiments/work-meter.ts';
-import { judgeAvailability } from '../hardware-search/availability.ts';
-import { type Candidate, setupOf } from '../hardware-search/candidate.ts';
-import { loadFigures } from '../hardware-search/checks.ts';
-import type { Choice } from '../hardware-search/choice.ts';
-import { topologyOf } from '../hardware-search/choice.ts';
-import type { Evaluator } from '../hardware-search/evaluator.ts';
-import { candidatesOf } from '../hardware-search/pricing.ts';
 import type { Sample } from '../simulator.ts';
 import type { SizedCandidate } from './result.ts';
 

@@ -4,9 +4,9 @@ import { ACTIVE_SHARE } from '../../components/workloads/values.ts';
 import { assumptionsIn } from '../../scenario/assumptions/stored.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { baselineOf } from '../baseline/baseline.ts';
-import type { Current } from '../hardware-search/current.ts';
-import { limitsDowntime, limitsLoss } from '../hardware-search/implied.ts';
-import { type Plan, planSearch } from '../hardware-search/plan.ts';
+import type { Current } from '../choose/current.ts';
+import { limitsDowntime, limitsLoss } from '../choose/implied.ts';
+import { type Plan, planSearch } from '../choose/plan.ts';
 import type { Simulator } from '../simulator.ts';
 import { applyTopology, objectionTo } from './topology.ts';
 

@@ -6,8 +6,6 @@ import type { Matched } from '../../measure/match.ts';
 import type { BillItem, ComparisonResult, Ranges } from '../../measure/result.ts';
 import type { Warned } from '../../measure/warnings.ts';
 import type { Assumed } from '../../run/assumptions.ts';
-import type { LeftOut } from '../experiments/work-meter.ts';
-import type { Availability } from '../failover/availability.ts';
 import type {
   Choice,
   Confirmation,
@@ -15,8 +13,10 @@ import type {
   Objection,
   SearchRequirement,
   Status,
-} from '../hardware-search/choice.ts';
-import type { Burstable } from '../hardware-search/recommend.ts';
+} from '../choose/choice.ts';
+import type { Burstable } from '../choose/recommend.ts';
+import type { LeftOut } from '../experiments/work-meter.ts';
+import type { Availability } from '../failover/availability.ts';
 import type { Judgement } from '../verdicts/judge.ts';
 
 /** The figures of a run with faults. */

@@ -6,13 +6,13 @@ import { CLOUDS } from '../../hardware/presets/clouds.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { type Cloud, cloudOf } from '../../hardware/presets/region-prices.ts';
 import type { SizeSection } from '../../scenario/schema/size.ts';
-import type { Choice, CommitLevel, StorageKind } from '../hardware-search/choice.ts';
-import { waitsForStandby } from '../hardware-search/choice.ts';
-import { type Current, hasDisk } from '../hardware-search/current.ts';
-import type { Evaluator } from '../hardware-search/evaluator.ts';
-import { limitsDowntime, limitsLoss } from '../hardware-search/implied.ts';
-import { candidateTypes, familyOf, findTypes, speedOf } from '../hardware-search/instance-types.ts';
-import { GROWTH_DAYS, offersOn } from '../hardware-search/offers.ts';
+import type { Choice, CommitLevel, StorageKind } from '../choose/choice.ts';
+import { waitsForStandby } from '../choose/choice.ts';
+import { type Current, hasDisk } from '../choose/current.ts';
+import type { Evaluator } from '../choose/evaluator.ts';
+import { limitsDowntime, limitsLoss } from '../choose/implied.ts';
+import { candidateTypes, familyOf, findTypes, speedOf } from '../choose/instance-types.ts';
+import { GROWTH_DAYS, offersOn } from '../choose/offers.ts';
 
 /** From the least durable to the most. */
 export const COMMIT_LEVELS: readonly CommitLevel[] = [

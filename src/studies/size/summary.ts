@@ -4,21 +4,21 @@ import { isGuessedCheck } from '../../run/judge/guessed-grouping.ts';
 import { requirementOf, requirementsOf } from '../../run/requirements.ts';
 import { lastingGaps } from '../../scenario/lint/gaps.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
-import type { Candidate } from '../hardware-search/candidate.ts';
+import type { Candidate } from '../choose/candidate.ts';
 import {
   failureResults,
   impliedResults,
   loadFigures,
   marginResults,
   screeningResults,
-} from '../hardware-search/checks.ts';
-import type { LoadFigures, Status } from '../hardware-search/choice.ts';
-import { cpuErrorOf, cpuSlowdown } from '../hardware-search/cpu-error.ts';
-import type { Evaluator } from '../hardware-search/evaluator.ts';
-import { labelOf } from '../hardware-search/labels.ts';
-import { deriveChoice } from '../hardware-search/plan.ts';
-import { type Advice, burstableOf } from '../hardware-search/recommend.ts';
-import { daysUntilFull } from '../hardware-search/volumes.ts';
+} from '../choose/checks.ts';
+import type { LoadFigures, Status } from '../choose/choice.ts';
+import { cpuErrorOf, cpuSlowdown } from '../choose/cpu-error.ts';
+import type { Evaluator } from '../choose/evaluator.ts';
+import { labelOf } from '../choose/labels.ts';
+import { deriveChoice } from '../choose/plan.ts';
+import { type Advice, burstableOf } from '../choose/recommend.ts';
+import { daysUntilFull } from '../choose/volumes.ts';
 import { invariantsOpenIn, withGaps } from '../verdicts/gaps.ts';
 import { type Judgement, judge, missedOf, setAside, withScope } from '../verdicts/judge.ts';
 import { worstShortfall } from '../verdicts/noise.ts';

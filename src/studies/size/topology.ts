@@ -11,9 +11,9 @@ import { removeSettings } from '../../components/wiring/hosting.ts';
 import { replaceReaders } from '../../components/wiring/readers.ts';
 import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 import type { Connection, Wiring } from '../../components/wiring/wiring.ts';
-import type { Choice } from '../hardware-search/choice.ts';
-import { waitsForStandby } from '../hardware-search/choice.ts';
-import type { Current } from '../hardware-search/current.ts';
+import type { Choice } from '../choose/choice.ts';
+import { waitsForStandby } from '../choose/choice.ts';
+import type { Current } from '../choose/current.ts';
 import { copyOf } from '../values.ts';
 
 export interface TopologyOptions {

@@ -10,10 +10,10 @@ import {
 } from '../../../kernel/format.ts';
 import { read } from '../../../measure/reading.ts';
 import { listed } from '../../../scenario/problem.ts';
+import { keptMemoryBytes, leastMemoryBytes } from '../../choose/common/suitability.ts';
+import { GROWTH_DAYS } from '../../choose/offers.ts';
+import { daysUntilFull } from '../../choose/volumes.ts';
 import { sumOf } from '../../estimate/demand.ts';
-import { keptMemoryBytes, leastMemoryBytes } from '../../hardware-search/common/suitability.ts';
-import { GROWTH_DAYS } from '../../hardware-search/offers.ts';
-import { daysUntilFull } from '../../hardware-search/volumes.ts';
 import { diskLabel } from '../../review/labels.ts';
 import { thinMarginText } from '../../review/margin.ts';
 import { awaitedRoundTrip } from '../../review/surviving-state.ts';

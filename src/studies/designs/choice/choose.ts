@@ -2,15 +2,15 @@
 
 import { CannotWire } from '../../../components/wiring/rules.ts';
 import type { Instance } from '../../../hardware/presets/instances.ts';
+import { USAGE } from '../../choose/candidate.ts';
+import type { DiskChoice } from '../../choose/choice.ts';
+import { type PricedMachine, rankMachines } from '../../choose/common/ranking.ts';
+import { suitableTypes } from '../../choose/common/suitability.ts';
+import { speedOf } from '../../choose/instance-types.ts';
+import type { Offer } from '../../choose/offers.ts';
+import { offersOn } from '../../choose/offers.ts';
+import { neededBytes, plain } from '../../choose/volumes.ts';
 import { sumOf } from '../../estimate/demand.ts';
-import { USAGE } from '../../hardware-search/candidate.ts';
-import type { DiskChoice } from '../../hardware-search/choice.ts';
-import { type PricedMachine, rankMachines } from '../../hardware-search/common/ranking.ts';
-import { suitableTypes } from '../../hardware-search/common/suitability.ts';
-import { speedOf } from '../../hardware-search/instance-types.ts';
-import type { Offer } from '../../hardware-search/offers.ts';
-import { offersOn } from '../../hardware-search/offers.ts';
-import { neededBytes, plain } from '../../hardware-search/volumes.ts';
 import { holdingData, sizeLimit } from '../limits.ts';
 import type { Appraisal, Need, Priced } from './appraisal.ts';
 import { appraise, hasHardwareMargin, priced } from './appraisal.ts';

@@ -5,16 +5,12 @@ import { lastingRate } from '../../../hardware/presets/volume.ts';
 import { requirementOf } from '../../../run/requirements.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
+import { eventsBehind } from '../../choose/common/deciding-events.ts';
+import { type Machines, type Standing, searchMachine } from '../../choose/common/machine-search.ts';
+import { sharesFailure } from '../../choose/common/pruning.ts';
+import { rankMachines } from '../../choose/common/ranking.ts';
+import type { Offer } from '../../choose/offers.ts';
 import { deriveOrThrow, samplesOf } from '../../experiments/executor.ts';
-import { eventsBehind } from '../../hardware-search/common/deciding-events.ts';
-import {
-  type Machines,
-  type Standing,
-  searchMachine,
-} from '../../hardware-search/common/machine-search.ts';
-import { sharesFailure } from '../../hardware-search/common/pruning.ts';
-import { rankMachines } from '../../hardware-search/common/ranking.ts';
-import type { Offer } from '../../hardware-search/offers.ts';
 import { statedChecks, withSurvivors } from '../../review/after-loss.ts';
 import { runEveryJob } from '../../review/every-job.ts';
 import { findSaturation } from '../../review/jobs.ts';

@@ -2,8 +2,8 @@
 
 import type { Instance } from '../../../hardware/presets/instances.ts';
 import { counted, formatBytes } from '../../../kernel/format.ts';
-import { offersOn } from '../../hardware-search/offers.ts';
-import { ROOM } from '../../hardware-search/volumes.ts';
+import { offersOn } from '../../choose/offers.ts';
+import { ROOM } from '../../choose/volumes.ts';
 import { findFirstDay, formatDays, YEAR_DAYS } from '../growth.ts';
 import type { Period } from '../purchase/period.ts';
 import { type Appraisal, appraise, type Need } from './appraisal.ts';

@@ -2,10 +2,10 @@
 import { lastingRate } from '../../../hardware/presets/volume.ts';
 import { formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
+import type { Current } from '../../choose/current.ts';
 import { type Shortfall, stateTexts } from '../../estimate/checks.ts';
 import { loadOf } from '../../estimate/demand.ts';
 import type { Estimate } from '../../estimate/estimate.ts';
-import type { Current } from '../../hardware-search/current.ts';
 import type { Margin } from '../../review/margin.ts';
 
 /** Returns the measured IOPS for one shard, scaled to an estimate's load; 0 if none are known. */

@@ -1,6 +1,6 @@
 /** Prices the answer without the cautious guesses that today's server leads to. */
 
-import { keptMemoryBytes } from '../../hardware-search/common/suitability.ts';
+import { keptMemoryBytes } from '../../choose/common/suitability.ts';
 import { LEVELS, levelOf, listRivals } from '../advice/ladder.ts';
 import type { Preferences } from '../recommendation.ts';
 import type { Guess } from '../result.ts';

@@ -1,8 +1,8 @@
 /** Finds the resource of a server that the growth uses up first. */
 
 import { WARRANTY_DAYS } from '../../../hardware/presets/own-servers.ts';
-import { wantedMemoryBytes } from '../../hardware-search/common/suitability.ts';
-import { neededBytes, ROOM } from '../../hardware-search/volumes.ts';
+import { wantedMemoryBytes } from '../../choose/common/suitability.ts';
+import { neededBytes, ROOM } from '../../choose/volumes.ts';
 import { ROUNDING } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { findFirstDay, YEAR_DAYS } from '../growth.ts';

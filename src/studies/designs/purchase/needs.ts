@@ -2,9 +2,9 @@
 
 import { WARRANTY_DAYS } from '../../../hardware/presets/own-servers.ts';
 import { PAGE_BYTES } from '../../../hardware/sizes.ts';
+import { neededBytes, ROOM } from '../../choose/volumes.ts';
 import { reestimated } from '../../estimate/estimate.ts';
 import type { ServerEstimate } from '../../estimate/server.ts';
-import { neededBytes, ROOM } from '../../hardware-search/volumes.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { measuredIops } from '../choice/measured-iops.ts';
 

@@ -9,9 +9,9 @@ import {
   formatWhole,
   significant,
 } from '../../../kernel/format.ts';
+import { keptMemoryBytes, wantedMemoryBytes } from '../../choose/common/suitability.ts';
+import { ROOM } from '../../choose/volumes.ts';
 import { loadOf, perSecondOf } from '../../estimate/demand.ts';
-import { keptMemoryBytes, wantedMemoryBytes } from '../../hardware-search/common/suitability.ts';
-import { ROOM } from '../../hardware-search/volumes.ts';
 import { cpuUnitOf } from '../../review/labels.ts';
 import { excessesOver } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';

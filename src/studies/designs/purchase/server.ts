@@ -13,8 +13,8 @@ import {
 } from '../../../hardware/presets/own-servers.ts';
 import { GIB, MIB } from '../../../hardware/sizes.ts';
 import { writeSize } from '../../../scenario/units.ts';
-import { CACHED_SHARE } from '../../hardware-search/common/suitability.ts';
-import type { Current } from '../../hardware-search/current.ts';
+import { CACHED_SHARE } from '../../choose/common/suitability.ts';
+import type { Current } from '../../choose/current.ts';
 import { appraise, type Need, needOf, type Priced, priced } from '../choice/appraisal.ts';
 import { chooseOffer } from '../choice/choose.ts';
 import { outlineOf, type Parts } from '../choice/outline.ts';

@@ -10,8 +10,8 @@ import {
 } from '../../../components/wiring/catalog.ts';
 import { remoteBackup, remoteReplica } from '../../../components/wiring/remote.ts';
 import type { Addition, Hosting, RemoteCopy } from '../../../components/wiring/rules.ts';
+import type { Current } from '../../choose/current.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
-import type { Current } from '../../hardware-search/current.ts';
 import { type Named, nameWith, withCopy } from '../candidates.ts';
 import { partsOf } from '../entries.ts';
 import type { DesignOptions } from '../options.ts';

@@ -1,9 +1,9 @@
 /** Reviews a file, which may leave a machine open. */
 
 import type { Run } from '../../../scenario/variants.ts';
+import type { OpenHardwareOptions } from '../../choose/open/choose.ts';
+import { chooseOpenHardware } from '../../choose/open/choose.ts';
 import { deriveOrThrow } from '../../experiments/executor.ts';
-import type { OpenHardwareOptions } from '../../hardware-search/open/choose.ts';
-import { chooseOpenHardware } from '../../hardware-search/open/choose.ts';
 import type { Reviewed, WrittenOptions } from '../../review/as-written.ts';
 import { reviewAsWritten } from '../../review/as-written.ts';
 import { siteLossOf } from '../../review/sites.ts';
