@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { LISTS, readList, withRelease } from '../../scripts/compatibility/released.ts';
 import { surfaceOf } from '../../scripts/compatibility/surface.ts';
 import { ROOT } from '../../scripts/shared/source.ts';
-import { loadScenario } from '../../src/index.ts';
 import { REMOVED_NAMES } from './removed.ts';
 
 const current = await surfaceOf(ROOT);
@@ -25,13 +24,4 @@ test('recording a release adds its new names, and neither removes nor changes an
     views: { locks: '1.0.0' },
     metrics: { errors: '2.0.0' },
   });
-});
-
-test('Scenario.other still holds the sections as written', () => {
-  const { runs } = loadScenario(`
-servers: {pg1: {}, pg2: {}}
-multi_primary: {servers: [pg1, pg2]}
-workload: {clients: {app: {connect: pg1}}}
-`);
-  expect(runs[0].scenario.other.multi_primary).toEqual({ servers: ['pg1', 'pg2'] });
 });

@@ -9,8 +9,7 @@ import { SQL_GAPS } from '../script/problem.ts';
 import { type ParameterDraw, parameterSchema } from './parameters.ts';
 import { type PlanNode, planSchema } from './plan.ts';
 import { type ChangesRequest, replansSchema } from './replans/model.ts';
-import { type Effects, effectsSchema, routinesSchema } from './routines/model.ts';
-import { subjectSchema } from './subjects.ts';
+import { type Effects, effectsSchema, routinesSchema, subjectSchema } from './routines/model.ts';
 import { catalogSchema } from './tables/catalog.ts';
 import { type Facts, factsSchema } from './tables/facts.ts';
 

@@ -1,16 +1,16 @@
 /** The part of a schema or a statement that a warning is about. */
-import { z } from 'zod';
 
-const KINDS = [
+export const SUBJECT_KINDS = [
   ...(['database', 'extension', 'extensions', 'table', 'unlogged table', 'index'] as const),
   ...(['function', 'procedure', 'trigger', 'trigger function', 'rule', 'DO block'] as const),
   ...(['storage parameter', 'statement', 'plan', "clients' search_path"] as const),
 ];
 
 /** Without a kind, the name is a whole phrase, such as `event triggers`. */
-export const subjectSchema = z.object({ kind: z.enum(KINDS).nullable(), name: z.string() });
-
-export type SqlSubject = z.output<typeof subjectSchema>;
+export interface SqlSubject {
+  readonly kind: (typeof SUBJECT_KINDS)[number] | null;
+  readonly name: string;
+}
 
 /** Returns a subject without its article, such as `function audit`. */
 export function subjectName({ kind, name }: SqlSubject): string {

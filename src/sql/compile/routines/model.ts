@@ -6,7 +6,9 @@ import { z } from 'zod';
 import { type Clauses, clausesSchema } from '../../parse/clauses.ts';
 import { type ParameterDraw, parameterSchema } from '../parameters.ts';
 import { type PlanNode, planSchema } from '../plan.ts';
-import { type SqlSubject, subjectSchema } from '../subjects.ts';
+import { type SqlSubject, SUBJECT_KINDS } from '../subjects.ts';
+
+export const subjectSchema = z.object({ kind: z.enum(SUBJECT_KINDS).nullable(), name: z.string() });
 
 export type Scalar = string | number | boolean | null;
 
