@@ -56,6 +56,30 @@ export function drawScheduled(choices: Choices, kinds = Object.keys(EVENTS)) {
   };
 }
 
+/**
+ * Returns reads that keep one core 40% to 130% busy, under a limit that queueing decides. A job may
+ * lock their table after the end of the scenario.
+ */
+export function drawNearLimit(choices: Choices) {
+  const costs = { statements: { select: { execute: '10ms' } } };
+  const run = { 'select-only': 9, 'simple-update': oneOf(choices, [0, 1]) };
+  const app = { count: 20, rate: `${choices.integer(40, 130)}/s`, run };
+  const night = { at: '3h', run: 'exclusive' };
+  return {
+    duration: '30s',
+    warmup: '2s',
+    hardware: { db: { cores: 1, memory: '1GB', price: 100, profile: { costs } } },
+    postgresql: { checkpoint_timeout: '30s' },
+    servers: { db: {} },
+    workload: {
+      pgbench: { scale: 1 },
+      transactions: { exclusive: holding('ACCESS EXCLUSIVE', oneOf(choices, [0.05, 0.4])) },
+      clients: { app, ...(onceIn(choices, 2) && { night }) },
+    },
+    slo: [`clients.app.latency.p99 < ${oneOf(choices, [100, 200, 400])}ms`],
+  };
+}
+
 /** Makes runs seem `factor` times as costly, so that a study saves work as on a large scenario. */
 export function costlier(simulator, factor: number) {
   const priced = (result) => ({ ...result, work: factor * result.work });

@@ -1,9 +1,12 @@
 /** Laws that hold a study's verdict to the full run in both directions. */
 import { findCapacity, simulate } from '../../src/index.ts';
 import { meetsSloToday } from '../../src/report/capacity/wording.ts';
+import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
+import { review } from '../../src/studies/review/review.ts';
+import { verdictOf } from '../../src/studies/review/verdict.ts';
 import { oneOf } from '../../src/testing/choices.ts';
 import { finished } from './agreement.ts';
-import { costlier, drawScheduled } from './draw-events.ts';
+import { costlier, drawNearLimit, drawScheduled } from './draw-events.ts';
 
 /** The later events that a study may name, and the changes with which a full run has them. */
 const LATER_EVENTS = [
@@ -59,4 +62,24 @@ async function prunedCapacity(choices, prepare) {
   return capacityAgrees(await prepare({ ...values, duration: '70s' }), 4);
 }
 
-export const STUDY_LAWS = { scheduledCapacity, prunedCapacity };
+/** Returns a message unless a review, which knows nothing of the study, passes its answer. */
+async function failsReview({ run, simulator }, changes): Promise<string[]> {
+  const answer = (await simulator.derive(run, changes)).run;
+  const options = { depth: 'confirm', seed: 1, recovery: false } as const;
+  const { reason } = verdictOf((await review(answer, options, simulator)).review, null);
+  return reason === null ? [] : [`with ${JSON.stringify(changes)}, the review says: ${reason}`];
+}
+
+/** The ladder's step passes a review, and it takes a step only if today's scenario does not. */
+async function reviewedLadder(choices, prepare) {
+  const loaded = await prepare(drawNearLimit(choices));
+  const { changes, today } = await ladderAtPeak(loaded.run, loaded.simulator);
+  const isNeedless =
+    !today.suffices && !today.objection && (await failsReview(loaded, {})).length === 0;
+  return [
+    ...(changes ? await failsReview(loaded, changes) : []),
+    ...(isNeedless ? ['the ladder fails a scenario that passes its review'] : []),
+  ];
+}
+
+export const STUDY_LAWS = { scheduledCapacity, prunedCapacity, reviewedLadder };

@@ -7,7 +7,8 @@ import { simulatorFor } from '../../src/cli/simulator.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import type { Run } from '../../src/scenario/variants.ts';
 import type { PlanningServer } from '../../src/sql/planner/pglite.ts';
-import { type Ladder, walkLadder } from '../../src/studies/ladder/ladder.ts';
+import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
+import type { Ladder } from '../../src/studies/ladder/ladder.ts';
 import type { SimulationRequest, Simulator } from '../../src/studies/simulator.ts';
 import { modelWith } from '../../src/workers/simulator-model.ts';
 
@@ -51,5 +52,5 @@ export async function load(text: string, set: readonly string[] = []): Promise<L
 
 export async function ladderOf(text: string, set: readonly string[] = []): Promise<Ladder> {
   const { run, simulator } = await load(text, set);
-  return walkLadder(run, simulator, 1);
+  return ladderAtPeak(run, simulator);
 }

@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { load, removePlans } from '../../scripts/shared/ladder-harness.ts';
 import { guessDistributions } from '../../src/studies/baseline/distribution.ts';
-import { walkLadder } from '../../src/studies/ladder/ladder.ts';
+import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { shard } from '../../src/studies/ladder/shard.ts';
 import type { Proposal } from '../../src/studies/ladder/step.ts';
 
@@ -46,7 +46,7 @@ slo: [latency.p50 < 10ms]
 
 it('partitions a table that is scanned for one tenant, and guesses how to shard it', async () => {
   const { run, simulator } = await load(SCENARIO);
-  const ladder = await walkLadder(run, simulator, 1);
+  const ladder = await ladderAtPeak(run, simulator);
   expect(ladder.first).toBe('partition');
   expect(ladder.rungs[4]).toMatchObject({ summary: 'orders by tenant, 16 partitions' });
 

@@ -1,27 +1,32 @@
 /** The logic of the ladder, on servers that serve 100 reads a second each. */
 import { describe, expect, test } from 'vitest';
 import { tableUses } from '../../src/studies/baseline/table-use.ts';
-import { walkLadder } from '../../src/studies/ladder/ladder.ts';
+import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { partition } from '../../src/studies/ladder/partition.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 
-/** The standbys share the reads. Tuned servers have `tuned` times the latency. */
-function ladderAt(rate, tuned = 1) {
-  const run = loaded(`
+/**
+ * The standbys share the reads. Tuned servers have `tuned` times the latency, and `noise` gives a
+ * further factor for a run and its seed.
+ */
+function ladderAt(rate, tuned = 1, { set = [], noise = (_run, _seed) => 1 } = {}) {
+  const text = `
 duration: 10s
 hardware: {db: {cores: 1, memory: 4GB, price: 100}}
 servers: {pg1: {}}
 workload: {clients: {app: {count: 8, rate: ${rate}/s, run: select-only}}}
-slo: [latency.p99 < 52ms]`);
+slo: [latency.p99 < 52ms]`;
+  const run = loaded(text, set);
   const buffersOf = ({ scenario }) => scenario.servers.get('pg1').settings.shared_buffers;
-  const factor = (each) => (buffersOf(each) > buffersOf(run) ? tuned : 1);
+  const factor = (each, seed) => (buffersOf(each) > buffersOf(run) ? tuned : 1) * noise(each, seed);
   const simulatorFor = ({ scenario: { servers } }) => {
     const standbys = [...servers.values()].filter(({ standbyOf }) => standbyOf !== null);
     const demands = { app: 0.01 / Math.max(1, standbys.length) };
     return stubSimulator({ demands, factor }).simulator;
   };
-  const simulate = ([request]) => simulatorFor(request.run).simulate([request]);
-  return walkLadder(run, { ...simulatorFor(run), simulate }, 1);
+  const simulate = async (requests) =>
+    (await Promise.all(requests.map((each) => simulatorFor(each.run).simulate([each])))).flat();
+  return ladderAtPeak(run, { ...simulatorFor(run), simulate });
 }
 
 const rungOf = ({ rungs }, name) => rungs.find(({ step }) => step === name);
@@ -46,9 +51,9 @@ test.each([
 
 test.each([
   [150, []],
-  [190, ['tune']],
+  [176, ['tune']],
 ])('at %d/s, the answer keeps only the earlier steps that it needs: %j', async (rate, kept) => {
-  const ladder = await ladderAt(rate, 0.5);
+  const ladder = await ladderAt(rate, 0.5, { set: ['slo=[latency.p99 < 30ms]'] });
   expect(rungOf(ladder, 'tune').status).toBe('helps');
   expect(rungOf(ladder, 'replicate')).toMatchObject({ buildsOn: kept, outcome: { servers: 3 } });
   expect('postgresql.shared_buffers' in ladder.changes).toBe(kept.length > 0);
@@ -58,6 +63,28 @@ test('no step suffices beyond the most standbys, which still help', async () => 
   const ladder = await ladderAt(2000);
   expect(ladder).toMatchObject({ first: null, changes: null });
   expect(rungOf(ladder, 'replicate')).toMatchObject({ status: 'helps', outcome: { servers: 9 } });
+});
+
+test('a saturated server does not suffice, although it meets the limit', async () => {
+  const ladder = await ladderAt(95, 1, { set: ['slo=[latency.p99 < 1s]'] });
+  expect(ladder.today).toMatchObject({ slo: [{ holds: true }], suffices: false });
+  expect(ladder.first).toBe('replicate');
+});
+
+// At 78/s the latency is 47 ms, and the limit 52 ms.
+test.each([
+  ['pass', [1, 1.2, 1.2], false],
+  ['miss', [1.2, 1, 1], true],
+])('most seeds overrule a close %s', async (_, factors, suffices) => {
+  const ladder = await ladderAt(78, 1, { noise: (_run, seed) => factors[seed - 1] });
+  expect(ladder.today.suffices).toBe(suffices);
+});
+
+test('a job counts although it starts after the end of the scenario', async () => {
+  const set = ['workload.clients.job={at: 1h, run: select-only}'];
+  const noise = ({ scenario: { workload, duration } }) =>
+    workload.clients.get('job').job?.times.some((at) => at < duration) ? 100 : 1;
+  expect((await ladderAt(10, 1, { set, noise })).today.suffices).toBe(false);
 });
 
 describe('with made-up plans', () => {

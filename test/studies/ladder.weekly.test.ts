@@ -4,6 +4,7 @@ import { ladderOf, load, removePlans } from '../../scripts/shared/ladder-harness
 import { ladderText } from '../../src/report/terminal/ladder.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
 import type { CatalogTable } from '../../src/sql/compile/tables/catalog.ts';
+import { baselineOf, windowsOf } from '../../src/studies/baseline/baseline.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { type Ladder, STEPS, type TriedRung } from '../../src/studies/ladder/ladder.ts';
 import { partitionedSchema } from '../../src/studies/ladder/partition-ddl.ts';
@@ -92,7 +93,10 @@ describe('the first step that suffices', () => {
     const derived = await simulator.derive(run, ladder.changes!);
     if (!derived.ok) throw new Error('the changes are invalid');
     const [result] = await simulator.simulate([{ run: derived.run, seed: 1 }]);
-    expect(result!.slo).toEqual(tried(ladder, 'replicate').outcome.slo);
+    expect(result!.slo).toMatchObject([{ holds: true }, { holds: true }]);
+    const baseline = await baselineOf(run, simulator, { seed: 1 });
+    const [window] = await windowsOf(baseline, derived.run, simulator);
+    expect(window!.result.slo).toEqual(tried(ladder, 'replicate').outcome.slo);
   });
 
   it('is caching if a hot read must be faster than its CPU time', async () => {

@@ -9,7 +9,8 @@ import { sharePilots } from '../../src/run/build/pilot-memory.ts';
 import { unpaidWork } from '../../src/run/build/pilot-work.ts';
 import { drill } from '../../src/studies/drill/drill.ts';
 import { WorkMeter } from '../../src/studies/experiments/work-meter.ts';
-import { stepsLeftOut, walkLadder } from '../../src/studies/ladder/ladder.ts';
+import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
+import { stepsLeftOut } from '../../src/studies/ladder/ladder.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { findSize } from '../../src/studies/size/size.ts';
 import { failingSimulator } from './drill-stub.ts';
@@ -98,7 +99,7 @@ test('a ladder keeps the steps that it tried, and leaves the others open', async
     costing(stubSimulator({ demands: { app: 0.1 } }).simulator, withStandbyHuge),
   );
   await meter.simulate(ones(10).map((seed) => ({ run, seed })));
-  const ladder = await meter.openPhase().attempt(() => walkLadder(run, meter, 1));
+  const ladder = await meter.openPhase().attempt(() => ladderAtPeak(run, meter));
   expect(ladder.rungs[0].status).toBe('does not help');
   expect(stepsLeftOut(ladder).join()).toMatch(/from \W?replicate/);
   expect(ladderAnswer(ladder, plainStyle()).join(' ')).toContain('still open');

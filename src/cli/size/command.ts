@@ -99,9 +99,10 @@ function ladderFor(sizing: Sizing, search: Search, meter: WorkMeter): Promise<La
     ({ origin }) => origin === 'slo' || origin === 'default',
   );
   const requirements = stated.map(({ text }) => text);
+  const defaultLimit = stated.find(({ origin }) => origin === 'default')?.text;
   search.preview((style) => sizingSummary(sizing, null, style));
   search.announce('walking the scaling ladder', { until: 1, runs: 3 });
-  return ladderAtPeak(run, meter, { seed, requirements });
+  return ladderAtPeak(run, meter, { seed, requirements, defaultLimit });
 }
 
 function saveWinner(sizing: Sizing, file: WinnerFile): SavedWinner {

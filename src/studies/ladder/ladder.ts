@@ -3,12 +3,11 @@
 import { quotedName } from '../../measure/names.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { prepare, samplesOf } from '../experiments/executor.ts';
+import { prepare } from '../experiments/executor.ts';
 import { unlessLimited } from '../experiments/work-meter.ts';
-import { runWithJobs } from '../review/jobs.ts';
-import type { Changes, Sample, Simulator } from '../simulator.ts';
+import type { Changes, Simulator } from '../simulator.ts';
 import { cache } from './cache.ts';
-import { improves, outcomeOf, type StepOutcome } from './outcome.ts';
+import { improves, type StepOutcome } from './outcome.ts';
 import { partition } from './partition.ts';
 import { pool } from './pool.ts';
 import { replicate } from './replicate.ts';
@@ -45,7 +44,7 @@ export interface Ladder {
   readonly first: StepName | 'today' | null;
   /** All changes from today's scenario to the one that suffices; null if there is none. */
   readonly changes: Changes | null;
-  /** The requirements that need faults, the whole duration, or a group that did no work. */
+  /** The requirements that the review of the last step that was kept could not decide. */
   readonly unchecked: readonly string[];
 }
 
@@ -68,31 +67,10 @@ interface Trial extends Configuration, Pick<TriedRung, 'mayNeedFewer'> {
   readonly outcome: StepOutcome;
 }
 
-/** Simulates the runs that judge a configuration. It suffices only if it does in all of them. */
-export type WindowsOf = (configuration: Run) => Promise<readonly Sample[]>;
+/** Returns the outcome of a configuration. `today` is null for the unchanged scenario. */
+export type Judge = (configuration: Run, today: StepOutcome | null) => Promise<StepOutcome>;
 
-type Judge = (configuration: Run, today: StepOutcome | null) => Promise<StepOutcome>;
-
-/**
- * Simulates `run` and its successors with one seed, so that they share their random numbers. One
- * that suffices in its windows also runs whole at `wholeLoad` times its load, unless that is null.
- */
-export async function walkLadder(
-  run: Run,
-  simulator: Simulator,
-  seed: number,
-  windowsOf: WindowsOf = (each) => samplesOf(simulator, [each], seed),
-  wholeLoad: number | null = null,
-): Promise<Ladder> {
-  const judge: Judge = async (each, today) => {
-    const windows = await windowsOf(each);
-    const atPeaks = outcomeOf(windows, today);
-    if (!atPeaks.suffices || wholeLoad === null) return atPeaks;
-    const { unmet, dropped, events } = await runWithJobs(simulator, each, wholeLoad, seed, windows);
-    const slo = atPeaks.slo.map((own) => unmet.find(({ text }) => text === own.text) ?? own);
-    const objection = dropped ?? events[0] ?? unmet[0]?.reason ?? null;
-    return { ...atPeaks, slo, objection, suffices: objection === null };
-  };
+export async function walkLadder(run: Run, simulator: Simulator, judge: Judge): Promise<Ladder> {
   const outcome = await judge(run, null);
   const today = { choices: [], run, changes: {}, proposal: null, outcome };
   const walk = new Walk(today, simulator, judge);
@@ -124,7 +102,7 @@ export async function walkLadder(
   const changes = first === null ? null : kept.changes;
   const unchecked = run.scenario.slo
     .map(({ text }) => text)
-    .filter((text) => !outcome.slo.some((judged) => judged.text === text));
+    .filter((text) => !kept.outcome.slo.some((judged) => judged.text === text));
   return { today: outcome, rungs, first, changes, unchecked };
 }
 

@@ -1,11 +1,15 @@
-/** Judges the result of one configuration on the ladder. */
+/** Summarizes the review of one configuration on the ladder, and compares two of them. */
 
 import { type Reading, read } from '../../measure/reading.ts';
 import type { ComparisonResult } from '../../measure/result.ts';
-import { requirementOf } from '../../run/requirements.ts';
-import type { Sample } from '../simulator.ts';
-import { judge, missedOf } from '../verdicts/judge.ts';
-import { errorShareOf, unsustained } from '../verdicts/overload.ts';
+import { hasClosedLoop } from '../baseline/rates.ts';
+import { marginFor, USUAL_CPU_TARGET } from '../review/margin.ts';
+import type { Review } from '../review/result.ts';
+import type { Runs } from '../review/review.ts';
+import { sizeSectionOf } from '../review/size-section.ts';
+import { describeChecks, overloadOf, verdictOf } from '../review/verdict.ts';
+import { isLeftOpen, isSetAside, missedOf } from '../verdicts/judge.ts';
+import { errorShareOf } from '../verdicts/overload.ts';
 import { bottleneck, type Resource } from '../verdicts/utilization.ts';
 
 export interface StepOutcome {
@@ -33,50 +37,56 @@ const ERROR_TOLERANCE = 0.001;
 /** The factor by which a check without a finite ratio counts as missed. */
 const UNMEASURED_MISS = 1e6;
 
-/**
- * Summarizes the windows of a configuration, the busiest peak first. Each check has its worst
- * result, and is left out if such runs cannot decide it. `today` is null for the unchanged
- * scenario.
- */
-export function outcomeOf(windows: readonly Sample[], today: StepOutcome | null): StepOutcome {
-  const checks = windows[0]!.run.scenario.slo.map(requirementOf);
-  const slo = checks
-    .map((each) => judge(each, { peaks: windows }))
-    .filter((each) => !each.undecided);
+/** `today` is null for the unchanged scenario. Checks that the review left open are left out. */
+export function outcomeOf(
+  { review, runs }: { review: Review; runs: Runs },
+  today: StepOutcome | null,
+): StepOutcome {
+  const { windows } = runs;
   const highest = (value: (all: Reading) => number | null) => {
     const values = windows.flatMap(({ result }) => value(read(result.metrics)) ?? []);
     return values.length > 0 ? Math.max(...values) : null;
   };
+  const slo = verdictOf(review, null).checks.filter(({ undecided }) => !undecided);
   const errorShare = Math.max(...windows.map(({ result }) => errorShareOf(result)));
+  // A workload may include some errors, so they are compared with today's.
   const hasNewErrors = today !== null && errorShare > today.errorShare + ERROR_TOLERANCE;
-  const objections = windows.map(objectionTo);
-  const objection = hasNewErrors
-    ? 'more transactions fail than today'
-    : (objections.find(Boolean) ?? null);
-  const worst = windows.find(
-    ({ result }, i) =>
-      objections[i] ||
-      missedOf(slo).some(({ left }) => result.slo!.some((each) => each.left === left)),
-  );
-  const { run, result } = worst ?? windows[0]!;
+  const objection =
+    (hasNewErrors ? 'more transactions fail than today' : null) ??
+    (highest((all) => all.total('<section>.<pool>.broken.<state>')) ? BROKEN_SESSIONS : null) ??
+    objectionIn(review, runs, today);
+  const [busiest = null] = windows
+    .flatMap(({ run, result }) => bottleneck(run, result) ?? [])
+    .sort((a, b) => b.utilization - a.utilization);
   return {
-    suffices: objection === null && slo.every(({ holds }) => holds),
+    suffices: review.depth === 'confirm' && objection === null && missedOf(slo).length === 0,
     slo,
     objection,
-    bottleneck: bottleneck(run, result),
-    throughput: highest((all) => all.amount('throughput.tps'))!,
+    bottleneck: busiest,
+    throughput: highest((all) => all.amount('throughput.tps')) ?? 0,
     errorShare,
-    monthlyCost: highest((all) => all.value('cost.monthly')),
-    servers: run.scenario.servers.size,
+    monthlyCost: review.monthly,
+    servers: review.machines.length,
     staleShare: highest((all) => all.value('reads.stale_fraction')),
     cacheHitRatio: highest((all) => all.value('cache.hit_ratio')),
   };
 }
 
-/** Other errors are compared with today's instead, since a workload may include some. */
-function objectionTo(window: Sample): string | null {
-  const broken = read(window.result.metrics).total('<section>.<pool>.broken.<state>');
-  return broken > 0 ? BROKEN_SESSIONS : unsustained(window);
+/** Describes an overload, a failure that only jobs cause, or a check that must not stay open. */
+function objectionIn(review: Review, runs: Runs, today: StepOutcome | null): string | null {
+  const { scenario, values } = runs.given.run;
+  // Clients without a rate may saturate any hardware, so only their checks can judge it.
+  const margin = hasClosedLoop(scenario)
+    ? null
+    : marginFor(sizeSectionOf(values), USUAL_CPU_TARGET);
+  const failsToday = new Set(missedOf(today?.slo ?? []).map(({ text }) => text));
+  const open = review.checks.filter(
+    (each) =>
+      each.undecided && !isSetAside(each) && (isLeftOpen(each) || failsToday.has(each.text)),
+  );
+  const isOpen = review.depth === 'confirm' && open.length > 0;
+  const undecided = isOpen ? `undecided: ${describeChecks(open)}` : null;
+  return overloadOf(review, margin) ?? runs.jobs.events[0] ?? undecided;
 }
 
 const BROKEN_SESSIONS = 'transaction pooling breaks session state that the scripts use';
