@@ -71,7 +71,7 @@ export { type CapacityResult, findCapacity } from './studies/capacity/capacity.t
 export type { CapacityReport, Probe, VariantCapacity } from './studies/capacity/result.ts';
 export type { CapacityOptions } from './studies/capacity/search.ts';
 export { type Application, applicationScenario } from './studies/designs/application.ts';
-export { compareDesigns } from './studies/designs/compare.ts';
+export { compareDesigns } from './studies/designs/comparison/compare.ts';
 export type { DesignOptions } from './studies/designs/options.ts';
 export type { ComparedDesign, DesignComparison } from './studies/designs/result.ts';
 export { type DrillOptions, drill, UnknownFailure } from './studies/drill/drill.ts';

@@ -5,6 +5,7 @@ import { SECTIONS } from '../src/components/catalog.ts';
 import { SERVICES } from '../src/components/services/catalog.ts';
 import { METRICS } from '../src/measure/catalog.ts';
 import {
+  folderCycles,
   folderOf,
   importCycles,
   LAYERS,
@@ -266,6 +267,11 @@ describe('import rules', () => {
     expect(imported.filter((path) => path.startsWith('src/studies/choose/'))).toEqual([]);
   });
 
+  test('the folders of designs/ import each other in one direction only', () => {
+    const root = 'src/studies/designs/';
+    expect(folderCycles(SOURCES.filter(({ path }) => path.startsWith(root)))).toEqual([]);
+  });
+
   test('only the executor calls the simulator and the instruments', () => {
     const calls = /\.(?:derive|simulate|measure|takeReading)\(/;
     // A class may have a method of its own under one of these names.
@@ -408,6 +414,16 @@ import { DEMAND, profileDemand } from './experiments/instruments/demand.ts';`,
       sourceFile('src/components/services/rds/a.ts', 'return file.rds;'),
     ];
     expect(branchesOnServices(files)).toEqual(['src/run/a.ts', 'src/run/b.ts']);
+  });
+
+  test('folders that import each other, although their files form no cycle', () => {
+    const files = [
+      sourceFile('src/run/a.ts', "import './b/a.ts';"),
+      sourceFile('src/run/b/a.ts', "import '../c/a.ts'; import './b.ts';"),
+      sourceFile('src/run/c/a.ts', "import type { B } from '../b.ts';"),
+    ];
+    expect(folderCycles(files)).toEqual([['src/run', 'src/run/b', 'src/run/c']]);
+    expect(folderCycles(files.slice(0, 2))).toEqual([]);
   });
 
   test('a cycle, without the files that only lead to it', () => {

@@ -104,7 +104,7 @@ test('there is one threshold of saturation', () => {
 });
 
 test('a search gets the current instance types from `candidateTypes`', () => {
-  const homes = ['components/', 'studies/choose/instance-types', 'studies/designs/today/'];
+  const homes = ['components/', 'studies/choose/instance-types', 'studies/designs/service'];
   expect(places(/\bcurrentInstances\(/g, ...homes)).toEqual([]);
 });
 

@@ -15,7 +15,7 @@ import { WORKLOAD_NAMES } from '../../src/scenario/workload-names.ts';
 import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import type { Application } from '../../src/studies/designs/application.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import type { ComparedDesign, DesignFigures } from '../../src/studies/designs/result.ts';
 import { simulatedIn } from '../../src/studies/estimate/correction.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';

@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { addDesignOptions } from '../../src/cli/commands/compare-options.ts';
-import { readInputs } from '../../src/studies/designs/inputs.ts';
+import { readInputs } from '../../src/studies/designs/inputs/inputs.ts';
 import { pgherdInProcess } from '../helpers/in-process.ts';
 
 const read = (texts) => readInputs(texts, String).value;

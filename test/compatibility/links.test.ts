@@ -8,7 +8,7 @@ import { readAddress } from '../../src/player/designs/address.ts';
 import { designForm } from '../../src/player/designs/form.ts';
 import { requested } from '../../src/player/page/changes.ts';
 import { questionOf, readLink } from '../../src/site/editor/link.ts';
-import { applicationToday, readInputs } from '../../src/studies/designs/inputs.ts';
+import { applicationToday, readInputs } from '../../src/studies/designs/inputs/inputs.ts';
 
 const read = (name: string): string => readFileSync(new URL(`v1/${name}`, import.meta.url), 'utf8');
 const { editor, view, form } = JSON.parse(read('b6086cd7/links.json'));

@@ -1,4 +1,5 @@
 /** The import rules that `src/README.md` states. Each function returns one message per breach. */
+import { dirname } from 'node:path';
 import { importsOf, type SourceFile } from '../../scripts/shared/source.ts';
 
 /** The folders of `src`, lowest first. A folder imports only from those before it. */
@@ -51,9 +52,21 @@ export function nodeImports(files: readonly SourceFile[]): string[] {
 
 /** Returns each set of files that all import one another, directly or not. Types count. */
 export function importCycles(files: readonly SourceFile[]): string[][] {
-  const imports = new Map(files.map((file) => [file.path, importsOf(file)]));
+  return cyclesIn(new Map(files.map((file) => [file.path, importsOf(file)])));
+}
+
+/** Like `importCycles`, for the folders of these files. A subfolder is a folder of its own. */
+export function folderCycles(files: readonly SourceFile[]): string[][] {
+  const folders = [...Map.groupBy(files, ({ path }) => dirname(path))].map(([folder, own]) => {
+    const imported = own.flatMap(importsOf).map(dirname);
+    return [folder, imported.filter((each) => each !== folder)] as const;
+  });
+  return cyclesIn(new Map(folders));
+}
+
+function cyclesIn(imports: ReadonlyMap<string, readonly string[]>): string[][] {
   const reach = new Map(
-    files.map(({ path }) => {
+    [...imports.keys()].map((path) => {
       const reached = new Set(imports.get(path));
       for (const each of reached) for (const next of imports.get(each) ?? []) reached.add(next);
       return [path, reached];

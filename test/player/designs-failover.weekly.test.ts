@@ -6,7 +6,7 @@ import { loadOptionsOf } from '../../src/player/designs/jobs.ts';
 import { readQuestion } from '../../src/player/designs/question.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { isBuilt } from '../../src/studies/designs/winners.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 

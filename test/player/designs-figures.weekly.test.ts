@@ -5,7 +5,7 @@ import { finalAnswer } from '../../src/player/designs/answer.ts';
 import { loadOptionsOf } from '../../src/player/designs/jobs.ts';
 import { readQuestion } from '../../src/player/designs/question.ts';
 import { questionText } from '../../src/report/designs/question.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 
 const { plans, initial } = JSON.parse(asset('design-form.json'));

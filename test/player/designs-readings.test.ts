@@ -1,7 +1,7 @@
 /** The sentence beside each field of the form, which says how the field was read. */
 import { expect, test } from 'vitest';
 import { describeReadings } from '../../src/player/designs/readings.ts';
-import { applicationToday, readInputs } from '../../src/studies/designs/inputs.ts';
+import { applicationToday, readInputs } from '../../src/studies/designs/inputs/inputs.ts';
 import { INPUTS } from '../../src/studies/designs/question.ts';
 
 function readingsOf(texts) {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { answerText, rejectionLines } from '../../src/report/designs/answer.ts';
 import { weightRows } from '../../src/report/designs/weights.ts';
-import { measureGap } from '../../src/studies/designs/misses.ts';
+import { measureGap } from '../../src/studies/designs/study/misses.ts';
 import { comparison, design } from './design-fixtures.ts';
 
 test.each([

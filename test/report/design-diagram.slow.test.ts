@@ -8,7 +8,7 @@ import { renderComparisonHtml } from '../../src/report/designs/page.ts';
 import { buildWorld } from '../../src/run/build/world.ts';
 import { syncOf } from '../../src/run/views/replication.ts';
 import type { Scenario } from '../../src/scenario/model.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { load } from '../scenario/support.ts';
 
 const UNNAMED = { machine: '', coordinator: null, sizes: null };

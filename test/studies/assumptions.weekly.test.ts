@@ -12,7 +12,7 @@ import { failureAssumptions } from '../../src/run/failure-assumptions.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { assumption } from '../../src/scenario/assumptions/catalog.ts';
 import { findCapacity } from '../../src/studies/capacity/capacity.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 import { drill } from '../../src/studies/drill/drill.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';

@@ -5,7 +5,7 @@ import { availabilityRange } from '../../src/report/designs/cells.ts';
 import { findingLines } from '../../src/report/designs/findings.ts';
 import { comparisonRows, purchaseRows } from '../../src/report/designs/table.ts';
 import { reasonLines } from '../../src/report/designs/wording.ts';
-import { sensitivityOf } from '../../src/studies/designs/sensitivity.ts';
+import { sensitivityOf } from '../../src/studies/designs/advice/sensitivity.ts';
 import { comparison, design } from '../report/design-fixtures.ts';
 
 test('the answer does not rule out a design that is undecided', () => {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { answerText } from '../../src/report/designs/answer.ts';
 import { reviewNote, reviewRows } from '../../src/report/designs/review.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 
 const application = { ...DEFAULT_APPLICATION, load: 40, dataBytes: 2 ** 30 };

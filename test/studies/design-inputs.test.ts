@@ -8,9 +8,12 @@ import { assumedRows } from '../../src/report/designs/question.ts';
 import { assumptionsIn } from '../../src/scenario/assumptions/stored.ts';
 import { WORKLOAD_NAMES } from '../../src/scenario/workload-names.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
-import { applicationToday, pose, readInputs } from '../../src/studies/designs/inputs.ts';
+import { applicationToday, pose, readInputs } from '../../src/studies/designs/inputs/inputs.ts';
+import {
+  scenarioLoad,
+  scenarioSettings,
+} from '../../src/studies/designs/inputs/scenario-inputs.ts';
 import { READERS } from '../../src/studies/designs/question.ts';
-import { scenarioLoad, scenarioSettings } from '../../src/studies/designs/scenario-inputs.ts';
 import { readServer } from '../../src/studies/designs/server-names.ts';
 
 function posed(texts) {

@@ -2,14 +2,14 @@
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { compareDesigns } from '../../src/index.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
-import { partsOf } from '../../src/studies/designs/entries.ts';
+import { partsOf } from '../../src/studies/designs/choice/entries.ts';
 import {
   applicationToday,
   poseOnServer,
   readInputs,
   wishesOf,
-} from '../../src/studies/designs/inputs.ts';
-import { Study } from '../../src/studies/designs/study.ts';
+} from '../../src/studies/designs/inputs/inputs.ts';
+import { Study } from '../../src/studies/designs/study/study.ts';
 import { withMeasured } from '../../src/studies/designs/today/server.ts';
 
 const outlines = new Map();

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { machineOf } from '../../src/scenario/server-machine.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 
 const SMALL = { ...DEFAULT_APPLICATION, workload: 'lookups', load: 200, dataBytes: 2 ** 28 };

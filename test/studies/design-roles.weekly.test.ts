@@ -12,11 +12,11 @@ import {
   offersFor,
 } from '../../src/studies/designs/choice/choose.ts';
 import { confirmOffer } from '../../src/studies/designs/choice/confirm.ts';
+import { partsOf } from '../../src/studies/designs/choice/entries.ts';
 import { designRun } from '../../src/studies/designs/choice/outline.ts';
 import { coordinatorOn } from '../../src/studies/designs/choice/roles.ts';
 import { changedNeed } from '../../src/studies/designs/choice/what-if.ts';
-import { partsOf } from '../../src/studies/designs/entries.ts';
-import { Study } from '../../src/studies/designs/study.ts';
+import { Study } from '../../src/studies/designs/study/study.ts';
 import { withSurvivors } from '../../src/studies/review/after-loss.ts';
 
 const GIB = 1024 ** 3;

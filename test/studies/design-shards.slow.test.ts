@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
-import { partsOf } from '../../src/studies/designs/entries.ts';
-import { Study } from '../../src/studies/designs/study.ts';
+import { partsOf } from '../../src/studies/designs/choice/entries.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
+import { Study } from '../../src/studies/designs/study/study.ts';
 
 const GIB = 1024 ** 3;
 const SHOP = { workload: 'shop', load: 200, reads: 0.8, dataBytes: GIB, region: 'us-east-1' };

@@ -8,7 +8,7 @@ import { questionText } from '../../src/report/designs/question.ts';
 import { reviewRows } from '../../src/report/designs/review.ts';
 import { yearNote } from '../../src/report/designs/table.ts';
 import { loadScenario } from '../../src/run/load.ts';
-import { readInputs, wishesOf } from '../../src/studies/designs/inputs.ts';
+import { readInputs, wishesOf } from '../../src/studies/designs/inputs/inputs.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 import { drill } from '../../src/studies/drill/drill.ts';
 

@@ -4,7 +4,7 @@ import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreeme
 import { GIB } from '../../src/hardware/sizes.ts';
 import { compareDesigns } from '../../src/index.ts';
 import { baselineOf } from '../../src/studies/baseline/baseline.ts';
-import { partsOf } from '../../src/studies/designs/entries.ts';
+import { partsOf } from '../../src/studies/designs/choice/entries.ts';
 import { readServer } from '../../src/studies/designs/server-names.ts';
 import { applicationDemand } from '../../src/studies/designs/workloads/demand.ts';
 import { estimate } from '../../src/studies/estimate/estimate.ts';

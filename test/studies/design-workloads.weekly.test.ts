@@ -10,7 +10,7 @@ import { loadScenario } from '../../src/run/load.ts';
 import { WORKLOAD_NAMES } from '../../src/scenario/workload-names.ts';
 import { baselineOf } from '../../src/studies/baseline/baseline.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
-import { todaysServerOf } from '../../src/studies/designs/inputs.ts';
+import { todaysServerOf } from '../../src/studies/designs/inputs/inputs.ts';
 import { readServer } from '../../src/studies/designs/server-names.ts';
 import { deriveFromServer } from '../../src/studies/designs/today/derivation.ts';
 import { PROFILES } from '../../src/studies/designs/workloads/demand.ts';

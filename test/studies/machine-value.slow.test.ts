@@ -7,9 +7,9 @@ import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { needOf, priced } from '../../src/studies/designs/choice/appraisal.ts';
 import { bestOn, cheapestOffer } from '../../src/studies/designs/choice/choose.ts';
+import { partsOf } from '../../src/studies/designs/choice/entries.ts';
 import { outlineOf } from '../../src/studies/designs/choice/outline.ts';
 import { changedNeed } from '../../src/studies/designs/choice/what-if.ts';
-import { partsOf } from '../../src/studies/designs/entries.ts';
 import { limitOf } from '../../src/studies/estimate/estimate.ts';
 import { marginFor } from '../../src/studies/review/margin.ts';
 

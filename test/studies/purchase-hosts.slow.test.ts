@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { GIB } from '../../src/hardware/sizes.ts';
 import type { Scenario } from '../../src/scenario/model.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 
 const application = { ...DEFAULT_APPLICATION, load: 50, dataBytes: 10 * GIB };

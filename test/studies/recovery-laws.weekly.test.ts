@@ -4,7 +4,7 @@ import { lawSeed } from '../../scripts/shared/seeds.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
 import { type Drill, drill, loadScenario, localSimulator } from '../../src/index.ts';
 import { Random } from '../../src/kernel/index.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { deriveOrThrow } from '../../src/studies/experiments/executor.ts';
 import type { ReviewRow } from '../../src/studies/failover/review-row.ts';
 import { changesTo } from '../../src/studies/values.ts';

@@ -3,13 +3,13 @@ import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { renderComparison } from '../../src/report/designs/terminal/text.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import {
   applicationToday,
   poseOnServer,
   readInputs,
   wishesOf,
-} from '../../src/studies/designs/inputs.ts';
+} from '../../src/studies/designs/inputs/inputs.ts';
 import { findRow } from '../../src/studies/designs/winners.ts';
 
 const MIB = 2 ** 20;

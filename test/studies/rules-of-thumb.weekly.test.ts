@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { answerText } from '../../src/report/designs/answer.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import {
   applicationToday,
   poseOnServer,
   readInputs,
   wishesOf,
-} from '../../src/studies/designs/inputs.ts';
+} from '../../src/studies/designs/inputs/inputs.ts';
 import { leadersOf } from '../../src/studies/designs/winners.ts';
 
 const outlines = new Map();

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 import { conductOne, deriveOrThrow } from '../../src/studies/experiments/executor.ts';
 import { changesTo } from '../../src/studies/values.ts';

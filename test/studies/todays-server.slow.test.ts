@@ -7,15 +7,15 @@ import { findInstance } from '../../src/hardware/presets/instances.ts';
 import { answerText } from '../../src/report/designs/answer.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { WORKLOAD_NAMES } from '../../src/scenario/workload-names.ts';
-import { compareDesigns } from '../../src/studies/designs/compare.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import {
   applicationToday,
   poseOnServer,
   readInputs,
   todaysServerOf,
   wishesOf,
-} from '../../src/studies/designs/inputs.ts';
-import { scenarioLoad } from '../../src/studies/designs/scenario-inputs.ts';
+} from '../../src/studies/designs/inputs/inputs.ts';
+import { scenarioLoad } from '../../src/studies/designs/inputs/scenario-inputs.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 
 const outlines = new Map();

@@ -1,7 +1,7 @@
 /** The options with which `pgherd compare` compares designs. */
 import type { Command } from 'commander';
 import { WORKLOAD_NAMES } from '../../scenario/workload-names.ts';
-import type { InputTexts } from '../../studies/designs/inputs.ts';
+import type { InputTexts } from '../../studies/designs/inputs/inputs.ts';
 import type { Input } from '../../studies/designs/question.ts';
 import { readAvailability } from '../options/availability.ts';
 import type { SearchOptions } from '../options/search.ts';

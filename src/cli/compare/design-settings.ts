@@ -7,13 +7,13 @@ import type { Values } from '../../components/wiring/values.ts';
 import { pathOfOption } from '../../scenario/document/overrides.ts';
 import { formatProblem, type Problem } from '../../scenario/problem.ts';
 import { withoutSql } from '../../studies/designs/basis/basis.ts';
+import { partsOf } from '../../studies/designs/choice/entries.ts';
 import {
   hasPartFor,
   isOfTopology,
   leafOptions,
   takesOption,
 } from '../../studies/designs/choice/overrides.ts';
-import { partsOf } from '../../studies/designs/entries.ts';
 import type { DesignOptions } from '../../studies/designs/options.ts';
 import { listDesigns } from '../../studies/designs/own-designs.ts';
 import { openScenario } from '../files.ts';

@@ -8,9 +8,9 @@ import { renderComparison } from '../../report/designs/terminal/text.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { shippedPlans } from '../../sql/planner/cache.ts';
 import { listNames } from '../../studies/designs/candidates.ts';
-import { compareDesigns } from '../../studies/designs/compare.ts';
-import { partsOf } from '../../studies/designs/entries.ts';
-import type { Posed } from '../../studies/designs/inputs.ts';
+import { partsOf } from '../../studies/designs/choice/entries.ts';
+import { compareDesigns } from '../../studies/designs/comparison/compare.ts';
+import type { Posed } from '../../studies/designs/inputs/inputs.ts';
 import {
   applicationToday,
   type Checked,
@@ -20,17 +20,17 @@ import {
   RATES,
   readInputs,
   wishesOf,
-} from '../../studies/designs/inputs.ts';
+} from '../../studies/designs/inputs/inputs.ts';
+import {
+  scenarioLoad,
+  scenarioRegion,
+  scenarioSettings,
+} from '../../studies/designs/inputs/scenario-inputs.ts';
 import { countsQueries } from '../../studies/designs/load-text.ts';
 import type { DesignOptions } from '../../studies/designs/options.ts';
 import { listDesigns } from '../../studies/designs/own-designs.ts';
 import { INPUTS } from '../../studies/designs/question.ts';
 import type { DesignComparison } from '../../studies/designs/result.ts';
-import {
-  scenarioLoad,
-  scenarioRegion,
-  scenarioSettings,
-} from '../../studies/designs/scenario-inputs.ts';
 import { contendersOf } from '../../studies/designs/winners.ts';
 import { isSetAside } from '../../studies/verdicts/judge.ts';
 import type { Source } from '../../workers/model.ts';

@@ -1,8 +1,8 @@
 /** The combinations of files and options that `pgherd compare` refuses. */
 import type { Command } from 'commander';
 import { isFile } from '../../platform/paths.ts';
+import { OF_THE_APPLICATION } from '../../studies/designs/inputs/scenario-inputs.ts';
 import { INPUTS } from '../../studies/designs/question.ts';
-import { OF_THE_APPLICATION } from '../../studies/designs/scenario-inputs.ts';
 import { bundledScenarios } from '../bundled.ts';
 import { type DesignsOptions, flagOf } from '../commands/compare-options.ts';
 import { commandLine } from '../commands/replay.ts';

@@ -4,7 +4,7 @@ import type { RunResult } from '../../measure/result.ts';
 import { renderComparisonHtml } from '../../report/designs/page.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { compareDesigns } from '../../studies/designs/compare.ts';
+import { compareDesigns } from '../../studies/designs/comparison/compare.ts';
 import { localSimulator } from '../../studies/local-simulator.ts';
 import { RecentSpeed, StudyProgress, TELLING_SHARE } from '../../studies/progress.ts';
 import { CannotStudy, type Simulator } from '../../studies/simulator.ts';

@@ -11,7 +11,7 @@ import {
   poseOnServer,
   readInputs,
   wishesOf,
-} from '../../studies/designs/inputs.ts';
+} from '../../studies/designs/inputs/inputs.ts';
 import type { DesignOptions } from '../../studies/designs/options.ts';
 import { readDesigns } from '../../studies/designs/question.ts';
 import { respell } from '../../studies/designs/typed-values.ts';

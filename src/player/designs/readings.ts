@@ -12,7 +12,7 @@ import { formatLimit } from '../../report/designs/review.ts';
 import { parseDuration, parseFraction, writeShare } from '../../scenario/units.ts';
 import type { Application } from '../../studies/designs/application.ts';
 import { type Growth, periodText, YEAR_DAYS } from '../../studies/designs/growth.ts';
-import { type Inputs, shareOf } from '../../studies/designs/inputs.ts';
+import { type Inputs, shareOf } from '../../studies/designs/inputs/inputs.ts';
 import {
   countsQueries,
   describeDailyPeak,

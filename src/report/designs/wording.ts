@@ -3,7 +3,7 @@
 import { counted, formatRoughSeconds } from '../../kernel/format.ts';
 import { quotedName } from '../../measure/names.ts';
 import { withReasonsOnce } from '../../run/undecided.ts';
-import { FAILURE } from '../../studies/designs/assumptions.ts';
+import { FAILURE } from '../../studies/designs/comparison/assumptions.ts';
 import type { ComparedDesign, DesignComparison } from '../../studies/designs/result.ts';
 import { type BuiltDesign, findRow, isBuilt } from '../../studies/designs/winners.ts';
 import { markOf, SPARE_NOTE } from './cells.ts';

@@ -1,6 +1,11 @@
 /** Lists the forms that a design can take: its variations, and its copies in another region. */
 
-import { ADDITIONS, parseDesign, variationsOf } from '../../components/wiring/catalog.ts';
+import {
+  ADDITIONS,
+  type DesignName,
+  parseDesign,
+  variationsOf,
+} from '../../components/wiring/catalog.ts';
 import { remoteBackup, remoteReplica } from '../../components/wiring/remote.ts';
 import type { Addition, Design } from '../../components/wiring/rules.ts';
 import type { Values } from '../../components/wiring/values.ts';
@@ -8,7 +13,9 @@ import { VARIATIONS } from '../../components/wiring/variations.ts';
 import { type Requirement, requirementsOf } from '../../run/requirements.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { lacksZones } from '../failover/region-loss.ts';
-import type { Parts } from './choice/outline.ts';
+
+/** A design with all its additions. */
+export type Parts = DesignName & { readonly design: Design };
 
 export interface Named {
   readonly name: string;

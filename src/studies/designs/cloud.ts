@@ -1,25 +1,13 @@
-/** Names the cloud that a question implies, and the vendor from which a design is bought. */
+/** Names the cloud of a scenario, and the vendor from which a design is bought. */
 import { hostingOf } from '../../components/wiring/catalog.ts';
 import type { Hosting } from '../../components/wiring/rules.ts';
 import { cloudOf } from '../../hardware/presets/clouds.ts';
-import { findInstance } from '../../hardware/presets/instances.ts';
 import type { Cloud } from '../../hardware/presets/region-prices.ts';
 import type { Current } from '../choose/current.ts';
-import type { Inputs } from './inputs.ts';
 
 /** Returns a cloud such as `aws`, a third party such as `neon`, or `own`. */
 export function vendorOf({ vendor, cloud, hasOneMachine }: Hosting, region: string): string {
   return hasOneMachine ? 'own' : (vendor ?? cloud ?? cloudOf(region) ?? 'aws');
-}
-
-/** Returns the cloud of the region, or else that of the named service or machines, if any. */
-export function impliedCloud({ region, service, server, instance }: Inputs): Cloud | undefined {
-  return (
-    cloudOf(region ?? '') ??
-    service?.parts.design.hosting.cloud ??
-    server?.cloud ??
-    findInstance(instance ?? '')?.cloud
-  );
 }
 
 /** Returns the cloud of a scenario's service, or else that of its machine or its region. */

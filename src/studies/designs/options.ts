@@ -10,7 +10,27 @@ import type { Growth } from './growth.ts';
 import type { Quote } from './machine.ts';
 import type { DesignComparison } from './result.ts';
 import type { NamedServer } from './server-names.ts';
-import type { FittedServer } from './today/server.ts';
+import type { TodaysService } from './service.ts';
+
+/** A server and its figures at the peak. `cpu` is a utilization from 0 to 1. */
+export interface TodaysServer {
+  readonly server: NamedServer;
+  readonly service: TodaysService;
+  readonly isServiceAssumed: boolean;
+  readonly cpu: number;
+  readonly iops?: number | undefined;
+  /** The transactions per second, if the user knows them. */
+  readonly load?: number | undefined;
+}
+
+/** Today's server with the workload that was fitted to it, before any growth. */
+export interface FittedServer extends TodaysServer {
+  readonly load: number;
+  readonly dataBytes: number;
+  /** False if the user has stated the working set, which then decides the memory. */
+  readonly keepsMemory: boolean;
+  readonly misfit: string | null;
+}
 
 /** What the user wishes of the hardware. */
 export interface Wishes {

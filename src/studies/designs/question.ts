@@ -18,8 +18,8 @@ import { type Growth, PERIOD_DAYS, YEAR_DAYS } from './growth.ts';
 import { countsQueries, LOAD_FORMS, parseLoad } from './load-text.ts';
 import { readMachine } from './machine.ts';
 import { readInstance, readServer } from './server-names.ts';
+import { readService } from './service.ts';
 import { readDistance, readSites } from './sites.ts';
-import { readService } from './today/service.ts';
 import { asTyped } from './typed-values.ts';
 
 export type Read<Value> = { ok: true; value: Value } | { ok: false; why: string };

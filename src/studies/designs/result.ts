@@ -18,7 +18,7 @@ import type {
 } from '../review/result.ts';
 import type { Judgement } from '../verdicts/judge.ts';
 import type { Application } from './application.ts';
-import type { Purchase } from './purchase/result.ts';
+import type { Purchase } from './purchase-result.ts';
 
 export interface DesignComparison extends Assumed, Warned, Matched {
   /** The scenario that gave the workload; null for the typical application. */

@@ -2,8 +2,11 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../../scripts/profiles/agreement.ts';
 import { applicationScenario } from '../../../src/studies/designs/application.ts';
-import { compareDesigns } from '../../../src/studies/designs/compare.ts';
-import { estimatedTradeOffs, measuredTradeOffs } from '../../../src/studies/designs/trade-offs.ts';
+import { compareDesigns } from '../../../src/studies/designs/comparison/compare.ts';
+import {
+  estimatedTradeOffs,
+  measuredTradeOffs,
+} from '../../../src/studies/designs/study/trade-offs.ts';
 import { applicationDemand } from '../../../src/studies/designs/workloads/demand.ts';
 import { estimate, limitOf } from '../../../src/studies/estimate/estimate.ts';
 import { topologyFrom } from '../../../src/studies/estimate/topology.ts';

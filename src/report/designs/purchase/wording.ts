@@ -3,8 +3,8 @@
 import { counted, formatBytes, formatPercent, significant } from '../../../kernel/format.ts';
 import { quotedName } from '../../../measure/names.ts';
 import { formatDays, PERIOD_DAYS, periodText } from '../../../studies/designs/growth.ts';
-import type { Purchase, SpecifiedServer } from '../../../studies/designs/purchase/result.ts';
 import { describeDrives } from '../../../studies/designs/purchase/server-lines.ts';
+import type { Purchase, SpecifiedServer } from '../../../studies/designs/purchase-result.ts';
 import type { ComparedDesign, DesignComparison } from '../../../studies/designs/result.ts';
 import { leadersOf } from '../../../studies/designs/winners.ts';
 import { listed } from '../../drill/wording.ts';

@@ -1,7 +1,7 @@
 /** Renders the default answer of a comparison of designs, which fits one screen. */
 
 import type { DesignComparison } from '../../../studies/designs/result.ts';
-import { warningsOf } from '../../../studies/designs/warnings.ts';
+import { warningsOf } from '../../../studies/designs/study/warnings.ts';
 import { assumptionLines } from '../../assumptions.ts';
 import { blocksText } from '../../terminal/blocks.ts';
 import { studyWarningLines } from '../../terminal/study-warnings.ts';

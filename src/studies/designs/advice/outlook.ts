@@ -3,13 +3,12 @@
 import { ACTIVE_SHARE } from '../../../components/workloads/values.ts';
 import { significant } from '../../../kernel/format.ts';
 import { loadOf } from '../../estimate/demand.ts';
-import { billAfter } from '../choice/what-if.ts';
-import { type Context, scalingOf } from '../entries.ts';
-import { yearsOf } from '../figures.ts';
+import { type Context, scalingOf } from '../choice/entries.ts';
+import { billAfter, yearsOf } from '../choice/what-if.ts';
 import type { ComparedDesign, Scaling, Sensitivity } from '../result.ts';
-import { contestsOf, sensitivityOf } from '../sensitivity.ts';
-import type { Entry } from '../study.ts';
+import type { Entry } from '../study/study.ts';
 import { type Advised, leadersOf } from '../winners.ts';
+import { contestsOf, sensitivityOf } from './sensitivity.ts';
 
 /** Up to this many designs all get curves of cost against load; of more, only the leaders do. */
 const MOST_CURVES = 4;

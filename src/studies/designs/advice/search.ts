@@ -16,7 +16,7 @@ import {
 import { vendorOf } from '../cloud.ts';
 import { isAtHand, isSound, type Preferences, recommend } from '../recommendation.ts';
 import type { ComparedDesign, Recommendation, Rung } from '../result.ts';
-import type { Entry, Study } from '../study.ts';
+import type { Entry, Study } from '../study/study.ts';
 import { type BuiltDesign, byCost, isBuilt, isCandidate, isLossless } from '../winners.ts';
 import { LEVELS, ladderOf, levelOf, listRivals, withBilledBase } from './ladder.ts';
 

@@ -2,7 +2,6 @@
 
 import { serviceNamed } from '../../../components/services/catalog.ts';
 import { applyDesign, wiringOf } from '../../../components/wiring/apply.ts';
-import type { DesignName } from '../../../components/wiring/catalog.ts';
 import { classOf, instanceFor, primaryHardware } from '../../../components/wiring/hosting.ts';
 import {
   addSparePoolers,
@@ -13,7 +12,7 @@ import {
 import { regionFor } from '../../../components/wiring/region.ts';
 import { hostingWith } from '../../../components/wiring/remote.ts';
 import { routesIn, shareReads } from '../../../components/wiring/replica.ts';
-import type { Design, Hosting } from '../../../components/wiring/rules.ts';
+import type { Hosting } from '../../../components/wiring/rules.ts';
 import { placeInSites, sitesFor } from '../../../components/wiring/sites.ts';
 import { compressWal, maintenanceMemory, tuneServers } from '../../../components/wiring/tuning.ts';
 import type { Values } from '../../../components/wiring/values.ts';
@@ -42,15 +41,13 @@ import { topologyAfter } from '../../review/surviving-state.ts';
 import type { Simulator } from '../../simulator.ts';
 import { changesTo, copyOf } from '../../values.ts';
 import type { Basis, Demands } from '../basis/basis.ts';
+import type { Parts } from '../candidates.ts';
 import { needOf } from './appraisal.ts';
 import { sizePool, usablePool, withPool } from './client-pool.ts';
 import { allowConnections, hasPooler, statedConnections } from './connections.ts';
 import { applyOverrides } from './overrides.ts';
 import { requiredLosses } from './required-losses.ts';
 import type { DesignOffer } from './roles.ts';
-
-/** A design with all its additions. */
-export type Parts = DesignName & { readonly design: Design };
 
 /** A design on a placeholder machine and without SQL, which stands for it on every machine. */
 export interface Outline {

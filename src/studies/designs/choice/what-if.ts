@@ -1,6 +1,7 @@
 /** Estimates a design's bill under other assumptions, with the hardware that those would need. */
 
 import { FEWEST_SESSIONS } from '../../../components/workloads/sessions.ts';
+import type { Scenario } from '../../../scenario/model.ts';
 import type { Demand } from '../../estimate/demand.ts';
 import { atLoad, withData } from '../../estimate/demand.ts';
 import type { Basis } from '../basis/basis.ts';
@@ -55,4 +56,9 @@ export function billAfter(chosen: Priced, monthly: number, basis: Basis): (c: Ch
   return (change) => {
     return known.getOrInsertComputed(change, () => offset + billWith(change));
   };
+}
+
+/** Returns the years of a scenario's commitment; 0 if it has none. */
+export function yearsOf({ commitment }: Scenario): number {
+  return Number.parseInt(commitment ?? '0', 10);
 }

@@ -7,7 +7,7 @@ import { hasMargin } from '../choice/confirm.ts';
 import { withPurchase } from '../purchase/plan.ts';
 import { isInCloud, type Preferences, recommend } from '../recommendation.ts';
 import type { ComparedDesign, DesignComparison } from '../result.ts';
-import type { Entry, Study } from '../study.ts';
+import type { Entry, Study } from '../study/study.ts';
 import { type BuiltDesign, isBuilt, isCandidate } from '../winners.ts';
 
 /** The times are in seconds. A value that is undefined stays as it is assumed. */

@@ -4,7 +4,7 @@ import { keptMemoryBytes } from '../../choose/common/suitability.ts';
 import { LEVELS, levelOf, listRivals } from '../advice/ladder.ts';
 import type { Preferences } from '../recommendation.ts';
 import type { Guess } from '../result.ts';
-import type { Entry, Study } from '../study.ts';
+import type { Entry, Study } from '../study/study.ts';
 import { TARGET_UTILIZATION } from '../target.ts';
 import { type BuiltDesign, byCost, isBuilt, isCandidate } from '../winners.ts';
 

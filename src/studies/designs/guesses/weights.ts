@@ -9,14 +9,14 @@ import { UNCORRECTED } from '../../estimate/estimate.ts';
 import type { Application } from '../application.ts';
 import type { Basis, Demands } from '../basis/basis.ts';
 import { builtInRequirements } from '../basis/built-in.ts';
+import type { Parts } from '../candidates.ts';
 import type { Priced } from '../choice/appraisal.ts';
 import { appraise, priced } from '../choice/appraisal.ts';
+import { replicasOf } from '../choice/entries.ts';
 import { offerName } from '../choice/neighbours.ts';
-import type { Parts } from '../choice/outline.ts';
-import { replicasOf } from '../entries.ts';
 import type { Preferences } from '../recommendation.ts';
 import type { WeightHardware, WeightOption } from '../result.ts';
-import type { Choice, Entry, Study } from '../study.ts';
+import type { Choice, Entry, Study } from '../study/study.ts';
 import { applicationDemand } from '../workloads/demand.ts';
 import { findWinner } from './rivals.ts';
 

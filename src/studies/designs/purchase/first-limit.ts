@@ -6,9 +6,9 @@ import { neededBytes, ROOM } from '../../choose/volumes.ts';
 import { ROUNDING } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { findFirstDay, YEAR_DAYS } from '../growth.ts';
+import type { FirstLimit } from '../purchase-result.ts';
 import { measureNeeds } from './needs.ts';
 import type { Period } from './period.ts';
-import type { FirstLimit } from './result.ts';
 
 const HORIZON_DAYS = 10 * YEAR_DAYS;
 

@@ -1,6 +1,6 @@
 /** The period for which hardware is bought, and the load and the data on each of its days. */
 
-import type { Context } from '../entries.ts';
+import type { Context } from '../choice/entries.ts';
 import { loadFactor, YEAR_DAYS } from '../growth.ts';
 
 /** Without growth, the period matters only for the cost, and is a usual term of depreciation. */

@@ -5,13 +5,12 @@ import { sumOf } from '../../estimate/demand.ts';
 import { machineName } from '../../review/labels.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { cheapestOffer } from '../choice/choose.ts';
-import { changedNeed } from '../choice/what-if.ts';
+import { type Context, refusalOf } from '../choice/entries.ts';
+import { changedNeed, yearsOf } from '../choice/what-if.ts';
 import { vendorOf } from '../cloud.ts';
-import { type Context, refusalOf } from '../entries.ts';
-import { yearsOf } from '../figures.ts';
 import { PERIOD_DAYS, YEAR_DAYS } from '../growth.ts';
+import type { Renting } from '../purchase-result.ts';
 import { periodOf } from './period.ts';
-import type { Renting } from './result.ts';
 import { moveNeed, rehost } from './server.ts';
 
 const LEFT_OUT = [

@@ -16,8 +16,8 @@ import { cpuUnitOf } from '../../review/labels.ts';
 import { excessesOver } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import type { Quote } from '../machine.ts';
+import type { Drives, PurchaseLine } from '../purchase-result.ts';
 import { measureNeeds, type Needs } from './needs.ts';
-import type { Drives, PurchaseLine } from './result.ts';
 import type { Specified } from './server.ts';
 
 /** The estimate of the design on the user's machine, and what the user has said of its drives. */

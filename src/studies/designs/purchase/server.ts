@@ -15,13 +15,14 @@ import { GIB, MIB } from '../../../hardware/sizes.ts';
 import { writeSize } from '../../../scenario/units.ts';
 import { CACHED_SHARE } from '../../choose/common/suitability.ts';
 import type { Current } from '../../choose/current.ts';
+import type { Parts } from '../candidates.ts';
 import { appraise, type Need, needOf, type Priced, priced } from '../choice/appraisal.ts';
 import { chooseOffer } from '../choice/choose.ts';
-import { outlineOf, type Parts } from '../choice/outline.ts';
-import type { Context } from '../entries.ts';
+import type { Context } from '../choice/entries.ts';
+import { outlineOf } from '../choice/outline.ts';
+import type { Drives, SpecifiedServer } from '../purchase-result.ts';
 import { measureNeeds, type Needs, roundUpTo } from './needs.ts';
 import { periodOf } from './period.ts';
-import type { Drives, SpecifiedServer } from './result.ts';
 
 /** A server to buy, and the estimate of the design on it. */
 export interface Specified {

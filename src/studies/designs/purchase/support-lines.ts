@@ -11,8 +11,8 @@ import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
 import { sumOf } from '../../estimate/demand.ts';
 import { serverNamed } from '../../estimate/topology.ts';
 import type { Priced } from '../choice/appraisal.ts';
+import type { PurchaseLine } from '../purchase-result.ts';
 import { DAY_SECONDS, measureNeeds, roundUpTo } from './needs.ts';
-import type { PurchaseLine } from './result.ts';
 import { formatBandwidth } from './server-lines.ts';
 
 /** The small cluster of etcd's "Hardware recommendations". */

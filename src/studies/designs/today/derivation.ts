@@ -17,10 +17,11 @@ import { type Application, applicationScenario } from '../application.ts';
 import { type Basis, withoutSql } from '../basis/basis.ts';
 import { builtInBasis } from '../basis/built-in.ts';
 import { type Need, needOf } from '../choice/appraisal.ts';
+import type { FittedServer, TodaysServer } from '../options.ts';
 import { LOADS } from '../question.ts';
 import { applicationDemand } from '../workloads/demand.ts';
 import { type Fit, misfitOf, notesOn, TOLERANCE, workingSetNote } from './notes.ts';
-import { type FittedServer, placedOn, type TodaysServer, todaysNeed } from './server.ts';
+import { placedOn, todaysNeed } from './server.ts';
 
 export interface Derivation {
   readonly today: FittedServer;

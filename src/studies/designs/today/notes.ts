@@ -1,8 +1,8 @@
 /** States what was derived from today's server, and where the workload does not fit it. */
 import { formatBytes, formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
 import { writeShare } from '../../../scenario/units.ts';
+import type { TodaysServer } from '../options.ts';
 import { demandFactorAt } from '../target.ts';
-import type { TodaysServer } from './server.ts';
 
 /** A workload's estimated figures on today's server. */
 export interface Fit {

@@ -9,35 +9,14 @@ import type { Margin } from '../../review/margin.ts';
 import type { Basis } from '../basis/basis.ts';
 import { appraise, type Need, needOf, priced } from '../choice/appraisal.ts';
 import { bestOn, diskOf } from '../choice/choose.ts';
+import type { Context } from '../choice/entries.ts';
 import { onServer, type Placed } from '../choice/neighbours.ts';
 import { outlineOf } from '../choice/outline.ts';
 import { changedNeed } from '../choice/what-if.ts';
-import type { Context } from '../entries.ts';
-import type { DesignOptions } from '../options.ts';
+import type { DesignOptions, FittedServer, TodaysServer } from '../options.ts';
 import type { TodaysRow } from '../result.ts';
 import type { NamedServer } from '../server-names.ts';
 import { storageCost } from '../winners.ts';
-import type { TodaysService } from './service.ts';
-
-/** A server and its figures at the peak. `cpu` is a utilization from 0 to 1. */
-export interface TodaysServer {
-  readonly server: NamedServer;
-  readonly service: TodaysService;
-  readonly isServiceAssumed: boolean;
-  readonly cpu: number;
-  readonly iops?: number | undefined;
-  /** The transactions per second, if the user knows them. */
-  readonly load?: number | undefined;
-}
-
-/** Today's server with the workload that was fitted to it, before any growth. */
-export interface FittedServer extends TodaysServer {
-  readonly load: number;
-  readonly dataBytes: number;
-  /** False if the user has stated the working set, which then decides the memory. */
-  readonly keepsMemory: boolean;
-  readonly misfit: string | null;
-}
 
 /** Today's disk is unknown. It is taken to be the cheapest one that keeps up. */
 const NO_MARGIN: Margin = { cpu: 1, disk: 1, isStated: true };

@@ -13,7 +13,7 @@ import type { Addition, Hosting, RemoteCopy } from '../../../components/wiring/r
 import type { Current } from '../../choose/current.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
 import { type Named, nameWith, withCopy } from '../candidates.ts';
-import { partsOf } from '../entries.ts';
+import { partsOf } from '../choice/entries.ts';
 import type { DesignOptions } from '../options.ts';
 import type { Protection } from '../recommendation.ts';
 

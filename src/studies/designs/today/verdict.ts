@@ -2,10 +2,11 @@
 
 import { needOf, priced } from '../choice/appraisal.ts';
 import { objectionTo } from '../choice/neighbours.ts';
+import type { FittedServer } from '../options.ts';
 import type { TodaysRow, TodaysVerdict } from '../result.ts';
-import type { Entry, Study } from '../study.ts';
+import type { Entry, Study } from '../study/study.ts';
 import { failsOver, isLossless, storageCost } from '../winners.ts';
-import { type FittedServer, placedOn, todaysNeed } from './server.ts';
+import { placedOn, todaysNeed } from './server.ts';
 
 /** Returns the estimator's verdict; null if the workload does not fit the user's figures. */
 export async function judgeToday(

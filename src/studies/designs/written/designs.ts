@@ -3,7 +3,7 @@
 import type { Run } from '../../../scenario/variants.ts';
 import { type Reviewed, reviewAsWritten } from '../../review/as-written.ts';
 import type { Simulator } from '../../simulator.ts';
-import { compareDesigns } from '../compare.ts';
+import { compareDesigns } from '../comparison/compare.ts';
 import type { DesignOptions } from '../options.ts';
 
 /** Throws `CannotStudy`. */

@@ -1,8 +1,8 @@
 /** Finds the change of one assumption that would give a comparison another winner. */
-import type { Change } from './choice/what-if.ts';
-import { keepSafest } from './recommendation.ts';
-import type { ComparedDesign, Reversal, Sensitivity, Varied } from './result.ts';
-import { type Advised, byCost, contendersOf } from './winners.ts';
+import type { Change } from '../choice/what-if.ts';
+import { keepSafest } from '../recommendation.ts';
+import type { ComparedDesign, Reversal, Sensitivity, Varied } from '../result.ts';
+import { type Advised, byCost, contendersOf } from '../winners.ts';
 
 /** The multiples of the load, the data and the working set that are tried, and their inverses. */
 const FACTORS = [1.25, 1.5, 2, 2.5, 3, 4];

@@ -1,16 +1,16 @@
 /** Finds the design that stands for the service on which the user's server runs. */
-import { serviceNamed } from '../../../components/services/catalog.ts';
-import { DESIGNS, parseDesign } from '../../../components/wiring/catalog.ts';
-import { classOf, currentInstances } from '../../../components/wiring/hosting.ts';
-import type { Hosting } from '../../../components/wiring/rules.ts';
-import { DEFAULT_REGION } from '../../../components/wiring/wiring.ts';
-import { CLOUDS } from '../../../hardware/presets/clouds.ts';
-import { cpuSpeedOf } from '../../../hardware/presets/cpu-speeds.ts';
-import type { Instance } from '../../../hardware/presets/instances.ts';
-import { nameWith } from '../candidates.ts';
-import type { Parts } from '../choice/outline.ts';
-import type { Read } from '../question.ts';
-import type { NamedServer } from '../server-names.ts';
+import { serviceNamed } from '../../components/services/catalog.ts';
+import { DESIGNS, parseDesign } from '../../components/wiring/catalog.ts';
+import { classOf, currentInstances } from '../../components/wiring/hosting.ts';
+import type { Hosting } from '../../components/wiring/rules.ts';
+import { DEFAULT_REGION } from '../../components/wiring/wiring.ts';
+import { CLOUDS } from '../../hardware/presets/clouds.ts';
+import { cpuSpeedOf } from '../../hardware/presets/cpu-speeds.ts';
+import type { Instance } from '../../hardware/presets/instances.ts';
+import type { Parts } from './candidates.ts';
+import { nameWith } from './candidates.ts';
+import type { Read } from './question.ts';
+import type { NamedServer } from './server-names.ts';
 
 export interface TodaysService {
   readonly name: string;

@@ -1,35 +1,35 @@
 /** Gives a design its figures and its verdict, and writes its runs as one scenario. */
 
-import { countProxies, daemonsOf } from '../../components/catalog.ts';
-import { responseOf } from '../../components/failures/catalog.ts';
-import { serviceOf } from '../../components/services/lookup.ts';
-import { poolerHosts } from '../../components/wiring/pooler.ts';
-import { remove, type Values } from '../../components/wiring/values.ts';
-import { toSeconds } from '../../kernel/time.ts';
-import { read } from '../../measure/reading.ts';
-import { isDevice, isLock, SATURATED } from '../../measure/utilization/resources.ts';
-import { hasGuessedSplit, isGuessedCheck } from '../../run/judge/guessed-grouping.ts';
-import { judgeFigures } from '../../run/judge/judge.ts';
-import { type Requirement, requirementsOf } from '../../run/requirements.ts';
-import { valueOfKey } from '../../scenario/assumptions/stored.ts';
-import { gapsOfDesign } from '../../scenario/lint/gaps.ts';
-import type { Scenario } from '../../scenario/model.ts';
-import { firstPrimaryServer } from '../../scenario/resolve/servers.ts';
-import { machineOf } from '../../scenario/server-machine.ts';
-import { writeShare } from '../../scenario/units.ts';
-import { simulatedIn } from '../estimate/correction.ts';
-import { limitOf } from '../estimate/estimate.ts';
-import { secondsOf } from '../failover/range.ts';
-import { regionsOf } from '../failover/region-loss.ts';
-import { withPeakAfterLoss, withSurvivors } from '../review/after-loss.ts';
-import { diskLabel, machineName } from '../review/labels.ts';
-import type { LatencyKind } from '../review/latency.ts';
-import { latencyOf } from '../review/latency.ts';
-import { peakTarget } from '../review/margin.ts';
-import type { DesignReviewRow, Latency } from '../review/result.ts';
-import { describeChecks, statusOf } from '../review/verdict.ts';
-import { copyOf, differences } from '../values.ts';
-import { withGaps } from '../verdicts/gaps.ts';
+import { countProxies, daemonsOf } from '../../../components/catalog.ts';
+import { responseOf } from '../../../components/failures/catalog.ts';
+import { serviceOf } from '../../../components/services/lookup.ts';
+import { poolerHosts } from '../../../components/wiring/pooler.ts';
+import { remove, type Values } from '../../../components/wiring/values.ts';
+import { toSeconds } from '../../../kernel/time.ts';
+import { read } from '../../../measure/reading.ts';
+import { isDevice, isLock, SATURATED } from '../../../measure/utilization/resources.ts';
+import { hasGuessedSplit, isGuessedCheck } from '../../../run/judge/guessed-grouping.ts';
+import { judgeFigures } from '../../../run/judge/judge.ts';
+import { type Requirement, requirementsOf } from '../../../run/requirements.ts';
+import { valueOfKey } from '../../../scenario/assumptions/stored.ts';
+import { gapsOfDesign } from '../../../scenario/lint/gaps.ts';
+import type { Scenario } from '../../../scenario/model.ts';
+import { firstPrimaryServer } from '../../../scenario/resolve/servers.ts';
+import { machineOf } from '../../../scenario/server-machine.ts';
+import { writeShare } from '../../../scenario/units.ts';
+import { simulatedIn } from '../../estimate/correction.ts';
+import { limitOf } from '../../estimate/estimate.ts';
+import { secondsOf } from '../../failover/range.ts';
+import { regionsOf } from '../../failover/region-loss.ts';
+import { withPeakAfterLoss, withSurvivors } from '../../review/after-loss.ts';
+import { diskLabel, machineName } from '../../review/labels.ts';
+import type { LatencyKind } from '../../review/latency.ts';
+import { latencyOf } from '../../review/latency.ts';
+import { peakTarget } from '../../review/margin.ts';
+import type { DesignReviewRow, Latency } from '../../review/result.ts';
+import { describeChecks, statusOf } from '../../review/verdict.ts';
+import { copyOf, differences } from '../../values.ts';
+import { withGaps } from '../../verdicts/gaps.ts';
 import {
   isSteady,
   type Judgement,
@@ -37,24 +37,25 @@ import {
   missedOf,
   setAside,
   undecided,
-} from '../verdicts/judge.ts';
-import { bottleneck, utilizations } from '../verdicts/utilization.ts';
-import type { Basis } from './basis/basis.ts';
-import type { Priced } from './choice/appraisal.ts';
-import { daysOfSpace } from './choice/cautions.ts';
-import { cheapestOffer, diskOf } from './choice/choose.ts';
-import type { Confirmed } from './choice/confirm.ts';
-import { hasMargin } from './choice/confirm.ts';
-import { hasPooler } from './choice/connections.ts';
-import { measuredDiskShare } from './choice/measured-iops.ts';
-import { healthyState, simulatedStates } from './choice/surviving-run.ts';
-import { vendorOf } from './cloud.ts';
-import { replicasOf } from './entries.ts';
-import type { DesignFailures } from './failures/types.ts';
-import { loadLimit } from './limits.ts';
-import type { ComparedDesign, DesignFigures } from './result.ts';
+} from '../../verdicts/judge.ts';
+import { bottleneck, utilizations } from '../../verdicts/utilization.ts';
+import type { Basis } from '../basis/basis.ts';
+import type { Priced } from '../choice/appraisal.ts';
+import { daysOfSpace } from '../choice/cautions.ts';
+import { cheapestOffer, diskOf } from '../choice/choose.ts';
+import type { Confirmed } from '../choice/confirm.ts';
+import { hasMargin } from '../choice/confirm.ts';
+import { hasPooler } from '../choice/connections.ts';
+import { replicasOf } from '../choice/entries.ts';
+import { measuredDiskShare } from '../choice/measured-iops.ts';
+import { healthyState, simulatedStates } from '../choice/surviving-run.ts';
+import { yearsOf } from '../choice/what-if.ts';
+import { vendorOf } from '../cloud.ts';
+import type { DesignFailures } from '../failures/types.ts';
+import { loadLimit } from '../limits.ts';
+import type { ComparedDesign, DesignFigures } from '../result.ts';
+import { typicallyMisses } from '../winners.ts';
 import { estimatedTradeOffs, measuredTradeOffs } from './trade-offs.ts';
-import { typicallyMisses } from './winners.ts';
 
 const FAILURE_VARIANT = 'primary-fails';
 
@@ -267,11 +268,6 @@ function tariffOf(priced: Priced): Pick<DesignFigures, 'tariff' | 'tariffSaving'
   if (names === undefined) return { tariff: null };
   const [tariff, against] = priced.hasOtherTariff ? [names[1], names[0]] : names;
   return { tariff, tariffSaving: { against, monthly: priced.tariffSaving } };
-}
-
-/** Returns the years of a scenario's commitment; 0 if it has none. */
-export function yearsOf({ commitment }: Scenario): number {
-  return Number.parseInt(commitment ?? '0', 10);
 }
 
 type Headroom = Pick<DesignFigures, 'headroom' | 'busiest'>;

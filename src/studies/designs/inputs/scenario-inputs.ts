@@ -1,28 +1,28 @@
 /** Applies the inputs of a comparison to a user's scenario, which has its own tables and SQL. */
 
-import { wiringOf } from '../../components/wiring/apply.ts';
-import { cloudOf, nearestRegion, openRegions } from '../../hardware/presets/clouds.ts';
-import { formatNumber, significant } from '../../kernel/format.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { withArrivals } from '../baseline/arrivals.ts';
-import { baselineOf } from '../baseline/baseline.ts';
-import { expectedTps } from '../shortcuts/window.ts';
-import type { SimulationRequest, Simulator } from '../simulator.ts';
-import { copyOf } from '../values.ts';
-import { measuredBasis } from './basis/measured.ts';
-import { impliedCloud } from './cloud.ts';
-import { loadFactor, periodText, YEAR_DAYS } from './growth.ts';
+import { wiringOf } from '../../../components/wiring/apply.ts';
+import { cloudOf, nearestRegion, openRegions } from '../../../hardware/presets/clouds.ts';
+import { formatNumber, significant } from '../../../kernel/format.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { withArrivals } from '../../baseline/arrivals.ts';
+import { baselineOf } from '../../baseline/baseline.ts';
+import { expectedTps } from '../../shortcuts/window.ts';
+import type { SimulationRequest, Simulator } from '../../simulator.ts';
+import { copyOf } from '../../values.ts';
+import { measuredBasis } from '../basis/measured.ts';
+import { loadFactor, periodText, YEAR_DAYS } from '../growth.ts';
+import type { FittedServer } from '../options.ts';
+import { type Input, LOADS } from '../question.ts';
+import { deriveForScenario } from '../today/derivation.ts';
 import {
   type Checked,
   checkedDerivation,
   type Inputs,
+  impliedCloud,
   meanShareOf,
   survivalKeys,
   todaysServerOf,
 } from './inputs.ts';
-import { type Input, LOADS } from './question.ts';
-import { deriveForScenario } from './today/derivation.ts';
-import type { FittedServer } from './today/server.ts';
 
 /** The inputs that only the typical application has. */
 export const OF_THE_APPLICATION: readonly Input[] = [

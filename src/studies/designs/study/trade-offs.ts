@@ -1,12 +1,12 @@
 /** What a topology trades for its safety and its capacity: slower commits and stale reads. */
 
-import { toSeconds } from '../../kernel/time.ts';
-import { read } from '../../measure/reading.ts';
-import { sumOf } from '../estimate/demand.ts';
-import type { Estimate } from '../estimate/estimate.ts';
-import { replicaLagOf, staleReadShareOf } from '../estimate/staleness.ts';
-import type { Sample } from '../simulator.ts';
-import type { DesignFigures } from './result.ts';
+import { toSeconds } from '../../../kernel/time.ts';
+import { read } from '../../../measure/reading.ts';
+import { sumOf } from '../../estimate/demand.ts';
+import type { Estimate } from '../../estimate/estimate.ts';
+import { replicaLagOf, staleReadShareOf } from '../../estimate/staleness.ts';
+import type { Sample } from '../../simulator.ts';
+import type { DesignFigures } from '../result.ts';
 
 type TradeOffs = Pick<DesignFigures, 'commitLatency' | 'replicaLag' | 'staleReadShare'>;
 

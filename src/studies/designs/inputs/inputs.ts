@@ -1,27 +1,28 @@
 /** Checks the inputs of a comparison against each other, and makes an application of them. */
 
-import type { Values } from '../../components/wiring/values.ts';
-import { kindOf, leastCpuSeconds } from '../../components/workloads/catalog.ts';
-import { cpuSecondsAt, cpuSecondsOf } from '../../components/workloads/weight.ts';
-import { CLOUDS, isWithoutZones } from '../../hardware/presets/clouds.ts';
-import { MIB } from '../../hardware/sizes.ts';
-import { formatBytes, formatNumber, significant } from '../../kernel/format.ts';
-import { writeRoughDuration, writeSize } from '../../scenario/units.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { siteLossOf } from '../review/sites.ts';
-import { type Application, applicationScenario, type Defaulted } from './application.ts';
-import { impliedCloud } from './cloud.ts';
-import { refusalOf } from './entries.ts';
-import { type Growth, grownBytes, loadFactor, periodText, YEAR_DAYS } from './growth.ts';
+import type { Values } from '../../../components/wiring/values.ts';
+import { kindOf, leastCpuSeconds } from '../../../components/workloads/catalog.ts';
+import { cpuSecondsAt, cpuSecondsOf } from '../../../components/workloads/weight.ts';
+import { CLOUDS, cloudOf, isWithoutZones } from '../../../hardware/presets/clouds.ts';
+import { findInstance } from '../../../hardware/presets/instances.ts';
+import type { Cloud } from '../../../hardware/presets/region-prices.ts';
+import { MIB } from '../../../hardware/sizes.ts';
+import { formatBytes, formatNumber, significant } from '../../../kernel/format.ts';
+import { writeRoughDuration, writeSize } from '../../../scenario/units.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { siteLossOf } from '../../review/sites.ts';
+import { type Application, applicationScenario, type Defaulted } from '../application.ts';
+import { refusalOf } from '../choice/entries.ts';
+import { type Growth, grownBytes, loadFactor, periodText, YEAR_DAYS } from '../growth.ts';
 import {
   countedIn,
   countsQueries,
   describeDailyPeak,
   describeEventAssumption,
   formatTransactionRate,
-} from './load-text.ts';
-import { isOwnDesign } from './machine.ts';
-import type { DesignOptions, Wishes } from './options.ts';
+} from '../load-text.ts';
+import { isOwnDesign } from '../machine.ts';
+import type { DesignOptions, FittedServer, TodaysServer, Wishes } from '../options.ts';
 import {
   DEFAULT_APPLICATION,
   INPUTS,
@@ -31,11 +32,10 @@ import {
   READERS,
   type Read,
   SIZES,
-} from './question.ts';
-import { type Derivation, deriveFromServer } from './today/derivation.ts';
-import type { FittedServer, TodaysServer } from './today/server.ts';
-import { inferService, serverOn } from './today/service.ts';
-import { applicationDemand, statementsOf } from './workloads/demand.ts';
+} from '../question.ts';
+import { inferService, serverOn } from '../service.ts';
+import { type Derivation, deriveFromServer } from '../today/derivation.ts';
+import { applicationDemand, statementsOf } from '../workloads/demand.ts';
 
 /** The inputs as the user wrote them. One that is empty or absent has its default. */
 export type InputTexts = { readonly [Key in Input]?: string | undefined };
@@ -375,5 +375,15 @@ function growthNote(
   return (
     `The hardware and the bills are those after ${periodText(days)}, in which the data grows ` +
     `${data} and ${load}.`
+  );
+}
+
+/** Returns the cloud of the region, or else that of the named service or machines, if any. */
+export function impliedCloud({ region, service, server, instance }: Inputs): Cloud | undefined {
+  return (
+    cloudOf(region ?? '') ??
+    service?.parts.design.hosting.cloud ??
+    server?.cloud ??
+    findInstance(instance ?? '')?.cloud
   );
 }

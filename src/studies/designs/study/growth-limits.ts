@@ -4,9 +4,9 @@ import type { Instance } from '../../../hardware/presets/instances.ts';
 import { counted, formatBytes } from '../../../kernel/format.ts';
 import { offersOn } from '../../choose/offers.ts';
 import { ROOM } from '../../choose/volumes.ts';
+import { type Appraisal, appraise, type Need } from '../choice/appraisal.ts';
 import { findFirstDay, formatDays, YEAR_DAYS } from '../growth.ts';
 import type { Period } from '../purchase/period.ts';
-import { type Appraisal, appraise, type Need } from './appraisal.ts';
 
 /** A move to another design takes long, so the answer looks this many periods ahead. */
 const PERIODS_AHEAD = 2;

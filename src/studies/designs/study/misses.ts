@@ -1,10 +1,10 @@
 /** Describes and measures the requirements that a design misses. */
 
-import { ln } from '../../kernel/arithmetic.ts';
-import type { Requirement } from '../../run/requirements.ts';
-import type { ReviewRow } from '../failover/review-row.ts';
-import { type Judgement, missedOf } from '../verdicts/judge.ts';
-import { judgeSurvival } from '../verdicts/survival.ts';
+import { ln } from '../../../kernel/arithmetic.ts';
+import type { Requirement } from '../../../run/requirements.ts';
+import type { ReviewRow } from '../../failover/review-row.ts';
+import { type Judgement, missedOf } from '../../verdicts/judge.ts';
+import { judgeSurvival } from '../../verdicts/survival.ts';
 
 /** The gap of a miss without figures, such as the loss of all data. It exceeds any other. */
 const UNMEASURED = 100;

@@ -1,26 +1,26 @@
 /** Collects the warnings of a comparison's designs. */
 
-import type { Warning } from '../../measure/warnings.ts';
-import { codedWarnings, warnIf } from '../../measure/warnings.ts';
-import { pathOfOption } from '../../scenario/document/overrides.ts';
-import { listed } from '../../scenario/problem.ts';
-import { partialCycleWarnings } from '../baseline/confirmation.ts';
-import { eventWarnings } from '../choose/common/deciding-events.ts';
-import { ignoredOpenEntry } from '../choose/open/entry.ts';
-import { untestedJobWarnings } from '../review/every-job.ts';
-import { ALLOWED_FOR, warningsByName } from '../review/warnings.ts';
-import { noiseWarnings } from '../verdicts/seeds.ts';
-import type { Basis } from './basis/basis.ts';
-import { orderOf } from './choice/appraisal.ts';
-import { purchaseNotes, thinMargin } from './choice/cautions.ts';
-import type { Confirmed } from './choice/confirm.ts';
-import { offerName } from './choice/neighbours.ts';
-import { designValues } from './choice/outline.ts';
-import { droppedOverrides } from './choice/overrides.ts';
-import { decidingInputs } from './failures/key.ts';
+import type { Warning } from '../../../measure/warnings.ts';
+import { codedWarnings, warnIf } from '../../../measure/warnings.ts';
+import { pathOfOption } from '../../../scenario/document/overrides.ts';
+import { listed } from '../../../scenario/problem.ts';
+import { partialCycleWarnings } from '../../baseline/confirmation.ts';
+import { eventWarnings } from '../../choose/common/deciding-events.ts';
+import { ignoredOpenEntry } from '../../choose/open/entry.ts';
+import { untestedJobWarnings } from '../../review/every-job.ts';
+import { ALLOWED_FOR, warningsByName } from '../../review/warnings.ts';
+import { noiseWarnings } from '../../verdicts/seeds.ts';
+import type { Basis } from '../basis/basis.ts';
+import { orderOf } from '../choice/appraisal.ts';
+import { purchaseNotes, thinMargin } from '../choice/cautions.ts';
+import type { Confirmed } from '../choice/confirm.ts';
+import { offerName } from '../choice/neighbours.ts';
+import { designValues } from '../choice/outline.ts';
+import { droppedOverrides } from '../choice/overrides.ts';
+import { decidingInputs } from '../failures/key.ts';
+import type { ComparedDesign } from '../result.ts';
+import { isBuilt } from '../winners.ts';
 import type { Examined } from './figures.ts';
-import type { ComparedDesign } from './result.ts';
-import { isBuilt } from './winners.ts';
 
 /** Returns the warnings about one design: those of the comparison, and then those of its runs. */
 export function warningsOn(examined: Examined, basis: Basis): Warning[] {

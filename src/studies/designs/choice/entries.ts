@@ -1,27 +1,28 @@
 /** Turns the names and wishes of a question into designs, each with its estimated hardware. */
 
-import { DESIGNS, parseDesign } from '../../components/wiring/catalog.ts';
-import { pooler } from '../../components/wiring/pooler.ts';
-import { replica } from '../../components/wiring/replica.ts';
-import { CannotWire } from '../../components/wiring/rules.ts';
-import type { Values } from '../../components/wiring/values.ts';
-import { findInstance } from '../../hardware/presets/instances.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { regionsOf } from '../failover/region-loss.ts';
-import type { Margin } from '../review/margin.ts';
-import type { Simulator } from '../simulator.ts';
-import { CannotStudy, problemsText } from '../simulator.ts';
-import type { Basis } from './basis/basis.ts';
-import type { Need, Priced } from './choice/appraisal.ts';
-import { appraise, hasHardwareMargin, needOf, priced } from './choice/appraisal.ts';
-import { cheapestOffer, chooseOffer, nearestOf } from './choice/choose.ts';
-import { hasManyConnections, needsPooler, statedConnections } from './choice/connections.ts';
-import type { Outline, Parts } from './choice/outline.ts';
-import { outlineOf, soldAs } from './choice/outline.ts';
-import type { Variant } from './choice/scaling.ts';
-import { cheaperFrom, curveOf } from './choice/scaling.ts';
-import type { DesignOptions } from './options.ts';
-import type { Scaling } from './result.ts';
+import { DESIGNS, parseDesign } from '../../../components/wiring/catalog.ts';
+import { pooler } from '../../../components/wiring/pooler.ts';
+import { replica } from '../../../components/wiring/replica.ts';
+import { CannotWire } from '../../../components/wiring/rules.ts';
+import type { Values } from '../../../components/wiring/values.ts';
+import { findInstance } from '../../../hardware/presets/instances.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { regionsOf } from '../../failover/region-loss.ts';
+import type { Margin } from '../../review/margin.ts';
+import type { Simulator } from '../../simulator.ts';
+import { CannotStudy, problemsText } from '../../simulator.ts';
+import type { Basis } from '../basis/basis.ts';
+import type { Parts } from '../candidates.ts';
+import type { DesignOptions } from '../options.ts';
+import type { Scaling } from '../result.ts';
+import type { Need, Priced } from './appraisal.ts';
+import { appraise, hasHardwareMargin, needOf, priced } from './appraisal.ts';
+import { cheapestOffer, chooseOffer, nearestOf } from './choose.ts';
+import { hasManyConnections, needsPooler, statedConnections } from './connections.ts';
+import type { Outline } from './outline.ts';
+import { outlineOf, soldAs } from './outline.ts';
+import type { Variant } from './scaling.ts';
+import { cheaperFrom, curveOf } from './scaling.ts';
 
 /** What all designs of one comparison share. */
 export interface Context {

@@ -2,7 +2,7 @@
 import type { Scenario } from '../../../scenario/model.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import type { Basis } from '../basis/basis.ts';
-import type { Examined } from '../figures.ts';
+import type { Examined } from './figures.ts';
 
 /** Returns the design with the clients of its load. An estimate's own are only placeholders. */
 export function drawnScenario(

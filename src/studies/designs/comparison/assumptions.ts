@@ -1,22 +1,22 @@
 /** States what a comparison takes for granted. */
-import { topologySections } from '../../components/wiring/apply.ts';
-import { kindOf } from '../../components/workloads/catalog.ts';
-import { LARGEST_TABLE } from '../../components/workloads/large-tables.ts';
-import { ACTIVE_SHARE } from '../../components/workloads/values.ts';
-import { cpuSecondsOf } from '../../components/workloads/weight.ts';
-import { formatNumber, formatPercent, significant } from '../../kernel/format.ts';
-import { assumptionsOf } from '../../run/assumptions.ts';
-import { failureAssumptions } from '../../run/failure-assumptions.ts';
-import type { Assumption } from '../../scenario/assumptions/catalog.ts';
-import { assumptionsIn } from '../../scenario/assumptions/stored.ts';
-import { writeShare } from '../../scenario/units.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { growthAssumptions } from '../choose/offers.ts';
-import { ROOM } from '../choose/volumes.ts';
-import type { Margin } from '../review/margin.ts';
-import type { Application } from './application.ts';
-import type { Basis } from './basis/basis.ts';
-import type { ComparedDesign } from './result.ts';
+import { topologySections } from '../../../components/wiring/apply.ts';
+import { kindOf } from '../../../components/workloads/catalog.ts';
+import { LARGEST_TABLE } from '../../../components/workloads/large-tables.ts';
+import { ACTIVE_SHARE } from '../../../components/workloads/values.ts';
+import { cpuSecondsOf } from '../../../components/workloads/weight.ts';
+import { formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
+import { assumptionsOf } from '../../../run/assumptions.ts';
+import { failureAssumptions } from '../../../run/failure-assumptions.ts';
+import type { Assumption } from '../../../scenario/assumptions/catalog.ts';
+import { assumptionsIn } from '../../../scenario/assumptions/stored.ts';
+import { writeShare } from '../../../scenario/units.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { growthAssumptions } from '../../choose/offers.ts';
+import { ROOM } from '../../choose/volumes.ts';
+import type { Margin } from '../../review/margin.ts';
+import type { Application } from '../application.ts';
+import type { Basis } from '../basis/basis.ts';
+import type { ComparedDesign } from '../result.ts';
 
 export const FAILURE =
   'Downtime and lost data are the worst cases of a drill in which the lost part never returns. ' +
