@@ -1,12 +1,14 @@
 /** The depths of a review, the runs that it reuses, and the verdict under each margin. */
 
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../src/index.ts';
+import { loadScenario, simulate } from '../../src/index.ts';
 import { deriveOrThrow } from '../../src/studies/experiments/executor.ts';
 import { TRANSACTION_PROFILES } from '../../src/studies/experiments/instruments/transactions.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
+import { impliedBy } from '../../src/studies/review/implied.ts';
 import { review } from '../../src/studies/review/review.ts';
 import { verdictOf } from '../../src/studies/review/verdict.ts';
+import { missedOf } from '../../src/studies/verdicts/judge.ts';
 
 const SCREEN = { depth: 'screen', seed: 1, recovery: false } as const;
 const CONFIRM = { ...SCREEN, depth: 'confirm' } as const;
@@ -103,4 +105,49 @@ test('a cycle is run near a limit or on request, and otherwise not', async () =>
   const near = await review(loaded({ slo: [`latency.p99 < ${1150 * p99}ms`] }), CONFIRM, local);
   const asked = await review(loaded(), { ...CONFIRM, cycle: true }, local);
   expect([plain, near, asked].map(({ runs }) => cyclesIn(runs))).toEqual([0, 1, 1]);
+});
+
+test('a window that does less work than its reference misses an implied check', async () => {
+  const closed = (think: string) =>
+    loaded({ workload: { pgbench: { scale: 1 }, clients: { app: { count: 4, think } } } });
+  const local = localSimulator();
+  const { runs } = await review(closed('20ms'), SCREEN, local);
+  const missedWith = async (think: string) => {
+    const place = (run) => deriveOrThrow(local, run, { 'workload.clients.app.think': think });
+    const known = { ...runs.given, implied: runs.windows.map(impliedBy), place };
+    const found = await review(closed(think), { ...SCREEN, known }, local);
+    return missedOf(verdictOf(found.review, USUAL).checks).map(({ text }) => text);
+  };
+  expect(await missedWith('19ms')).toEqual([]);
+  expect(await missedWith('40ms')).toEqual([expect.stringMatching(/^throughput.tps >= /)]);
+});
+
+test('the whole run judges a limit from the scenario’s own start, as a plain run does', async () => {
+  const run = loaded({
+    duration: '3s',
+    start: { buffers: 'cold', os_cache: 'cold' },
+    hardware: { db: { disk: 'gp3' } },
+    workload: { pgbench: { scale: 1 }, clients: { app: { rate: '50/s', run: 'select-only' } } },
+    slo: ['latency.p50 < 0.6ms'],
+  });
+  const statusWith = async (whole: boolean) =>
+    verdictOf((await review(run, { ...CONFIRM, whole }, localSimulator())).review, null).status;
+  expect(simulate(run).verdict).toBe('failed');
+  expect([await statusWith(false), await statusWith(true)]).toEqual(['meets', 'misses']);
+});
+
+test('a brief recovery judges downtime by the standard failure, also in a screening', async () => {
+  const run = loaded({ slo: ['outage.write < 60s'] });
+  const found = await review(run, { ...SCREEN, briefRecovery: true }, localSimulator());
+  expect(found.runs.faults?.samples).toHaveLength(1);
+  // The only server returns with its host, after five minutes.
+  expect(found.review.checks[0].left).toBeGreaterThan(290);
+  expect(verdictOf(found.review, null).status).toBe('misses');
+});
+
+test('a cycle that must miss its limit can end early', async () => {
+  const run = loaded({ slo: ['latency.p99 < 1us'] });
+  const found = await review(run, { ...CONFIRM, cycle: true, stopsEarly: true }, localSimulator());
+  expect(found.runs.loaded.at(-1)?.isStopped).toBe(true);
+  expect(missedOf(found.review.checks)).toHaveLength(1);
 });

@@ -76,6 +76,7 @@ function metricsOf(scenario, demands, rowsPerSecond, factor) {
   const metrics = {
     'throughput.tps': tps,
     'latency.count': tps * seconds,
+    'latency.p50': p99,
     'latency.p99': p99,
     'latency.service.mean': p99,
     errors: 0,
@@ -104,6 +105,8 @@ function metricsOf(scenario, demands, rowsPerSecond, factor) {
       [`clients.${name}.outage.read`]: faults.length === 0 ? 0 : scenario.patroni ? 30 : 300,
       [`clients.${name}.offered.tps`]: rate,
       [`clients.${name}.throughput.tps`]: served * rate,
+      [`clients.${name}.latency.p50`]: rate > 0 ? latencyOf(group) : null,
+      [`clients.${name}.latency.p99`]: rate > 0 ? latencyOf(group) : null,
       [`clients.${name}.latency.count`]: served * rate * seconds,
       [`clients.${name}.unfinished`]: (1 - served) * rate * seconds,
       [`clients.${name}.queue.longest_wait`]: rate > 0 ? latencyOf(group) : 0,

@@ -6,6 +6,7 @@ import type { RunResult } from '../../measure/result.ts';
 import { requirementOf } from '../../run/requirements.ts';
 import { isAbout } from '../../scenario/checks/concerns.ts';
 import type { Comparison } from '../../scenario/checks/expression.ts';
+import { isOpenLoop } from '../review/implied.ts';
 import type { Sample } from '../simulator.ts';
 import {
   type Evidence,
@@ -18,7 +19,7 @@ import {
 import { droppedLoadOf, unsustained } from '../verdicts/overload.ts';
 import { diskDemand } from '../verdicts/utilization.ts';
 import type { LoadFigures } from './choice.ts';
-import { isOpenLoop, SUSTAINED } from './implied.ts';
+import { SUSTAINED } from './implied.ts';
 import type { Plan } from './plan.ts';
 
 function judgeAll(checks: readonly Comparison[], evidence: Evidence): Judgement[] {

@@ -6,13 +6,13 @@ import { read } from '../../measure/reading.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { completedShare } from '../estimate/calibration.ts';
 import type { ServerEstimate } from '../estimate/server.ts';
+import { isOpenLoop } from '../review/implied.ts';
 import { SURE_SHARE } from '../review/margin.ts';
 import { type Candidate, setupOf } from './candidate.ts';
 import { topologyOf } from './choice.ts';
 import { type Forecast, machinesIn } from './common/pruning.ts';
 import { hasDisk } from './current.ts';
 import type { Forecasts } from './forecasts.ts';
-import { isOpenLoop } from './implied.ts';
 import type { Plan } from './plan.ts';
 
 /** Replaces `SURE_SHARE` if more memory or other storage may save work, or sessions skip some. */

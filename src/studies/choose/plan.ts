@@ -17,6 +17,7 @@ import type { Demand } from '../estimate/demand.ts';
 import type { Estimate } from '../estimate/estimate.ts';
 import { topologyFrom } from '../estimate/topology.ts';
 import { deriveOrThrow, prepare } from '../experiments/executor.ts';
+import { comparisonsOf, impliedChecks } from '../review/implied.ts';
 import { costOfWhole, MOST_WHOLE_WORK } from '../review/jobs.ts';
 import { type Margin, marginFor } from '../review/margin.ts';
 import { sizeSectionOf } from '../review/size-section.ts';
@@ -26,7 +27,7 @@ import type { Changes, Derived, Sample, Simulator } from '../simulator.ts';
 import { edited, removing } from '../values.ts';
 import type { Choice, SearchRequirement } from './choice.ts';
 import { type Current, currentOf, hardwareFor } from './current.ts';
-import { comparisonsOf, impliedChecks, SUSTAINED, statedRequirements } from './implied.ts';
+import { SUSTAINED, statedRequirements } from './implied.ts';
 
 /** A run of the whole scenario is at least this many times as long as a screening run. */
 const CONFIRMATION_FACTOR = 4;

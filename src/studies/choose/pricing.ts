@@ -5,9 +5,9 @@ import type { BillItem } from '../../measure/result.ts';
 import { billOf } from '../estimate/bill.ts';
 import { atLoad, sumOf, withData } from '../estimate/demand.ts';
 import { estimate } from '../estimate/estimate.ts';
+import { isOpenLoop } from '../review/implied.ts';
 import { type Candidate, cents, USAGE } from './candidate.ts';
 import type { Choice } from './choice.ts';
-import { isOpenLoop } from './implied.ts';
 import type { Plan } from './plan.ts';
 import { type Setup, Setups } from './setup.ts';
 

@@ -6,10 +6,11 @@ import { SATURATED } from '../../measure/utilization/resources.ts';
 import type { CheckRequirement } from '../../run/requirements.ts';
 import { requirementOf } from '../../run/requirements.ts';
 import { checkedMetrics, isAbout } from '../../scenario/checks/concerns.ts';
+import type { Run } from '../../scenario/variants.ts';
 import type { Baseline } from '../baseline/baseline.ts';
 import { meanLoadOf } from '../baseline/mean-load.ts';
 import { hasClosedLoop } from '../baseline/rates.ts';
-import { conduct, conductOne } from '../experiments/executor.ts';
+import { conduct, conductOne, samplesOf } from '../experiments/executor.ts';
 import { inLockstep } from '../lockstep.ts';
 import { warmStart } from '../shortcuts/start.ts';
 import type { Sample, Simulator } from '../simulator.ts';
@@ -22,7 +23,7 @@ import {
   missedOf,
   undecided,
 } from '../verdicts/judge.ts';
-import { unsustained } from '../verdicts/overload.ts';
+import { droppedLoadOf, unsustained } from '../verdicts/overload.ts';
 import { type Checks, isClose, typicalRuns, typicalWindows } from '../verdicts/seeds.ts';
 import { bottleneck } from '../verdicts/utilization.ts';
 import { statedChecks } from './after-loss.ts';
@@ -32,7 +33,7 @@ import { type EveryJob, runEveryJob, withEveryJob } from './every-job.ts';
 import { costOfWhole, type JobsOutcome, measureSaturation } from './jobs.ts';
 import type { KnownWorkload, ReviewOptions } from './options.ts';
 import type { Review, Saturation } from './result.ts';
-import { measureBaseline, placed } from './screen.ts';
+import { measureBaseline, placed, stopRuleOf } from './screen.ts';
 import { atWorst, loadsAt, type PeakRuns, runPeak } from './windows.ts';
 import { cyclesAfter, limitsLeftOpen, understatesTail } from './write-back.ts';
 
@@ -49,6 +50,8 @@ export interface LoadRuns extends Pick<Review, 'depth' | 'overload' | 'saturatio
   readonly forLimits: readonly Sample[];
   /** The file for its own duration at each clock; none unless that is as short as a window. */
   readonly wholes: readonly Sample[];
+  /** The first of those, if it was asked for: it has the scenario's start and invariants. */
+  readonly whole: Sample | null;
   /** The run whose bill stands for a month. */
   readonly billed: Sample;
   /** The outcome of the whole scenario with its jobs. */
@@ -72,6 +75,7 @@ export async function screenLoad(baseline: Baseline, simulator: Simulator): Prom
     loaded: windows,
     forLimits: [],
     wholes: [],
+    whole: null,
     billed,
     jobs: { unmet: [], dropped: null, events: [] },
     close: [],
@@ -79,13 +83,18 @@ export async function screenLoad(baseline: Baseline, simulator: Simulator): Prom
   };
 }
 
-/** Adds every job, small client groups, other seeds and cycles. Throws `CannotStudy`. */
+/**
+ * Adds every job, small client groups, other seeds and cycles, and runs `stated` whole.
+ * Throws `CannotStudy`.
+ */
 export async function confirmLoad(
   screened: Baseline,
   simulator: Simulator,
-  { seed, known, cycle = false, whole = false, defaultLimit = null }: ReviewOptions,
+  options: ReviewOptions,
   earlier?: LoadRuns,
+  stated?: Run,
 ): Promise<LoadRuns> {
+  const { seed, known, cycle = false, defaultLimit = null } = options;
   const { run } = screened;
   const everyJob = await jobsOf(screened, simulator, known);
   const { baseline, clocks } = everyJob;
@@ -108,7 +117,8 @@ export async function confirmLoad(
   const peaks = first.map((each, i) => ({ ...each, window: windows[i] ?? each.window }));
 
   const needsCycle = (window: Sample) => cycle || understatesTail(window);
-  const cycles = await typical(await cyclesAfter(windows, simulator, seed, needsCycle));
+  const stop = stopRuleOf(options);
+  const cycles = await typical(await cyclesAfter(windows, simulator, seed, needsCycle, stop));
   const judgeIn = (samples: readonly Sample[]) =>
     slo.map((check) => judge(requirementOf(check), { peaks: samples }));
   const passes = missedOf(judgeIn([...windows, ...cycles])).length === 0;
@@ -116,17 +126,21 @@ export async function confirmLoad(
     limitsLeftOpen(window).some((text) => text !== defaultLimit) ||
     (passes && isClose({ slo, seed }, judgeIn([window])));
   const others = windows.filter((each) => !needsCycle(each));
-  const forLimits = await typical(await cyclesAfter(others, simulator, seed, isInDoubt));
+  const forLimits = await typical(await cyclesAfter(others, simulator, seed, isInDoubt, stop));
 
   const isShort =
     costOfWhole(baseline).count <= SHORT_FILE.transactions ||
     toSeconds(run.scenario.duration) <= SHORT_FILE.seconds;
-  const wholes = await conduct(
+  const [whole = null] = await typical(await samplesOf(simulator, stated ? [stated] : [], seed));
+  const warm = await conduct(
     simulator,
-    isShort || whole
-      ? clocks.map((each) => ({ run: each.run, seed, start: warmStart(false) }))
-      : [],
+    (whole ? clocks.slice(1) : isShort ? clocks : []).map((each) => ({
+      run: each.run,
+      seed,
+      start: warmStart(false),
+    })),
   );
+  const wholes = whole ? [whole, ...warm] : warm;
   const billed = wholes[0] ?? (await runMeanLoad(given, simulator, known)) ?? windows[0];
   if (billed === undefined) throw new Error('a baseline has at least one peak');
   const jobs = await runEveryJob(everyJob, simulator, seed, windows);
@@ -134,6 +148,7 @@ export async function confirmLoad(
   const isSame = windows.every((each, i) => each === earlier?.windows[i]);
   const atPeaks = earlier && isSame ? earlier : await findOverload(windows, seed, simulator);
   const [inCycle] = cycle ? cycles.flatMap((each) => unsustained(each) ?? []) : [];
+  const dropped = jobs.dropped ?? (whole && droppedLoadOf(whole.run, whole.result.metrics));
   return {
     depth: 'confirm',
     given,
@@ -143,10 +158,11 @@ export async function confirmLoad(
     loaded: [...windows, ...cycles],
     forLimits,
     wholes,
+    whole,
     billed,
     jobs,
     close,
-    overload: atPeaks.overload ?? inCycle ?? jobs.dropped ?? findSlowBackupLink(billed),
+    overload: atPeaks.overload ?? inCycle ?? dropped ?? findSlowBackupLink(billed),
     saturations: atPeaks.saturations,
   };
 }
@@ -166,7 +182,7 @@ async function jobsOf(
 }
 
 /** Returns null if the first peak has the mean load, or if the server's speed sets the load. */
-async function runMeanLoad(
+export async function runMeanLoad(
   baseline: Baseline,
   simulator: Simulator,
   known: KnownWorkload | undefined,
@@ -209,7 +225,10 @@ export function judgeLoad(requirement: CheckRequirement, load: LoadRuns): Judgem
     ? judgeAtPeaks(requirement, load)
     : judgeWhole(requirement, load);
   const unmet = load.jobs.unmet.filter(({ text }) => text === requirement.text);
-  return missedOf([...unmet, judged])[0] ?? unmet[0] ?? judged;
+  const inWhole = load.whole ? [judge(requirement, { whole: load.whole })] : [];
+  // Only the whole run may contain the work of a group that rests at every peak.
+  const [only] = judged.lacks === 'work' ? inWhole : [];
+  return missedOf([...unmet, judged, ...inWhole])[0] ?? unmet[0] ?? only ?? judged;
 }
 
 /** The bill and the work done are those of the file's own time. Other limits hold at any time. */

@@ -2,7 +2,9 @@
 
 import type { Run } from '../../scenario/variants.ts';
 import type { Baseline, Peak } from '../baseline/baseline.ts';
+import type { Drilled } from '../verdicts/failures.ts';
 import type { EveryJob } from './every-job.ts';
+import type { Implied } from './implied.ts';
 import type { Review } from './result.ts';
 
 export interface ReviewOptions {
@@ -10,9 +12,19 @@ export interface ReviewOptions {
   readonly seed: number;
   /** Whether a confirmation fails each part of the topology. The scenario's `faults` always run. */
   readonly recovery: boolean;
+  /**
+   * In place of `recovery`, and at any depth: measures loss and downtime by the scenario's `faults`
+   * or else by the standard failure, and estimates a required availability by a short drill.
+   */
+  readonly briefRecovery?: boolean;
+  /** Ends a window or a cycle once it must clearly miss a limit. Its figures are then partial. */
+  readonly stopsEarly?: boolean;
   /** Makes a confirmation run a checkpoint cycle at every peak, and require that it keeps up. */
   readonly cycle?: boolean;
-  /** Makes a confirmation run the scenario's whole duration, for its totals and its bill. */
+  /**
+   * Makes a confirmation run the scenario's whole duration from its own start, for its totals, its
+   * limits, its invariants and its bill.
+   */
   readonly whole?: boolean;
   /**
    * The text of a check of `slo` that the caller has assumed. It gets no further seeds or cycle,
@@ -30,6 +42,10 @@ export interface KnownWorkload extends Pick<Baseline, 'transactions' | 'data'> {
   readonly peaks: readonly (Peak | Omit<Peak, 'result'>)[];
   /** Set if `peaks` has those of every job. Otherwise a confirmation measures the missing ones. */
   readonly jobs?: Omit<EveryJob, 'baseline'>;
+  /** The work to be done at each peak; by default, as much as a window is offered. */
+  readonly implied?: readonly Implied[];
+  /** The short drill of this topology on other hardware, which hardly changes it. */
+  readonly drilled?: Drilled | undefined;
   /** The window at the mean load, or null if that is the first peak; by default it is derived. */
   readonly mean?: Run | null;
   /**

@@ -10,6 +10,7 @@ import { edited, removing } from '../values.ts';
 import { acrossSeeds, isLeftOpen, type Judgement, judge, missedOf } from '../verdicts/judge.ts';
 import { isWithinNoise } from '../verdicts/noise.ts';
 import { byCheck, type Checks, missedByMost, withSeeds } from '../verdicts/seeds.ts';
+import { violationsIn } from './implied.ts';
 import type { ReviewOptions } from './options.ts';
 
 export interface FaultRuns {
@@ -27,39 +28,48 @@ export interface FaultRuns {
 export async function runOwnFaults(
   given: Run,
   simulator: Simulator,
-  { seed, defaultLimit }: ReviewOptions,
+  options: ReviewOptions,
 ): Promise<FaultRuns | null> {
   if (given.scenario.faults.length === 0) return null;
   const changes = { ...removing(given, OF_THE_FILE), ...edited(given, spendCredits) };
   const run = await deriveOrThrow(simulator, given, changes);
   const stated = requirementsOf(run.scenario).filter(
-    (each): each is CheckRequirement => 'check' in each && each.text !== defaultLimit,
+    (each): each is CheckRequirement => 'check' in each && each.text !== options.defaultLimit,
   );
+  const found = await judgeFaults(stated, options, (seed) => conductOne(simulator, { run, seed }));
+  const violations = new Map(found.samples.flatMap(violationsIn).map((each) => [each.text, each]));
+  return { ...found, violations: [...violations.values()] };
+}
+
+/** Judges requirements in a run with faults. A confirmation repeats it with other seeds. */
+export async function judgeFaults(
+  stated: readonly CheckRequirement[],
+  { seed, depth }: ReviewOptions,
+  runWith: (seed: number) => Promise<Sample>,
+): Promise<FaultRuns> {
   const samples: Sample[] = [];
-  const runWith = async (own: number): Promise<Checks> => {
-    const whole = await conductOne(simulator, { run, seed: own });
+  const judgeWith = async (own: number): Promise<Checks> => {
+    const whole = await runWith(own);
     samples.push(whole);
     return stated.map((each) => judge(each, { whole, faulted: whole }));
   };
   const slo = stated.map(({ check }) => check);
-  const series = await withSeeds({ slo, seed }, seed, await runWith(seed), runWith, true);
+  const first = await judgeWith(seed);
+  const hasStake = slo.length > 0 || samples.some(({ result }) => result.invariants.length > 0);
+  const series =
+    depth === 'confirm' && hasStake
+      ? await withSeeds({ slo, seed }, seed, first, judgeWith, true)
+      : { seeds: [seed], checks: [first] };
   const results = byCheck(series);
   const missed = missedByMost(series);
-  const violations = new Map(samples.flatMap(violationsIn).map((each) => [each.text, each]));
   return {
     samples,
     checks: results
       .map(acrossSeeds)
       .map((each) => missed.find(({ text }) => text === each.text) ?? each),
-    violations: [...violations.values()],
+    violations: [],
     close: results.filter((each) => !each[0]?.undecided && isWithinNoise(each)),
   };
-}
-
-function violationsIn({ result }: Sample): Judgement[] {
-  return result.invariants.flatMap(({ name, verdict, why = 'violated' }) =>
-    verdict === 'broken' ? { text: name, left: null, right: null, holds: false, reason: why } : [],
-  );
 }
 
 /**

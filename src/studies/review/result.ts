@@ -26,8 +26,10 @@ export interface Review extends Pick<TopologyFigures, 'monthly' | 'bill'> {
   readonly groups: readonly GroupFigures[];
   readonly recovery: FailureFigures;
   readonly recoveryWarnings: readonly Warning[];
-  /** One for each requirement, and then the invariants that the scenario's faults break. */
+  /** One for each requirement, and then the broken invariants and the crashes. */
   readonly checks: readonly Judgement[];
+  /** The checks on throughput and errors at each peak, which `slo` need not state. */
+  readonly implied: readonly Judgement[];
   /** The results by seed of each check that is close to its limit. */
   readonly close: readonly Checks[];
 }

@@ -5,11 +5,18 @@ import { read } from '../../measure/reading.ts';
 import { type Requirement, requirementsOf } from '../../run/requirements.ts';
 import { lastingGaps } from '../../scenario/lint/gaps.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { deriveOrThrow } from '../experiments/executor.ts';
+import { availabilityOf } from '../failover/availability.ts';
+import { spendCredits } from '../shortcuts/start.ts';
 import type { Simulator } from '../simulator.ts';
-import { withGaps } from '../verdicts/gaps.ts';
+import { edited } from '../values.ts';
+import type { Drilled } from '../verdicts/failures.ts';
+import { invariantsOpenIn, withGaps } from '../verdicts/gaps.ts';
 import { isSteady, type Judgement, judge } from '../verdicts/judge.ts';
+import { withBriefRecovery } from './brief-recovery.ts';
 import { type FailureRuns, runFailures, withoutFailures } from './failures.ts';
 import { listClientGroups, listMachines } from './figures.ts';
+import { crashesIn, judgeImplied, violationsIn } from './implied.ts';
 import { confirmLoad, judgeLoad, type LoadRuns, screenLoad } from './load.ts';
 import { devicesIn } from './margin.ts';
 import type { ReviewOptions } from './options.ts';
@@ -20,8 +27,10 @@ import { withPeaks } from './survivors.ts';
 
 /** The simulations behind a review. They never enter JSON. */
 export interface Runs extends LoadRuns {
-  /** Null unless a confirmation has run the scenario's own faults. */
+  /** The scenario's own faults, or the standard failure of a brief recovery; null if none ran. */
   readonly faults: FaultRuns | null;
+  /** The short drill of a brief recovery. */
+  readonly drilled?: Drilled | undefined;
 }
 
 const SKIPPED = 'it needs runs of failures, which --no-availability skips';
@@ -38,27 +47,38 @@ export async function review(
   simulator: Simulator,
   earlier?: Runs,
 ): Promise<{ review: Review; runs: Runs }> {
-  const runs = await runsFor(run, options, simulator, earlier);
+  const own = await runsFor(run, options, simulator, earlier);
+  const runs = options.briefRecovery ? await withBriefRecovery(run, own, options, simulator) : own;
   const { scenario } = run;
-  const { depth, faults } = runs;
+  const { depth, faults, drilled, whole } = runs;
   const requirements = requirementsOf(scenario);
   const ofRecovery = requirements.filter(({ needs }) => needs !== 'faults' || faults === null);
   const failures = await recoveryOf(run, ofRecovery, runs, options, simulator);
 
   const judgeOne = (each: Requirement): Judgement => {
     if (each.needs === 'window' && isSteady(each.check)) return judgeLoad(each, runs);
+    if (each.needs === 'year' && drilled) return judge(each, { drilled });
+    if (!ofRecovery.includes(each))
+      return faults?.checks.find(({ text }) => text === each.text) ?? judge(each, {});
     if (depth === 'screen') return judge(each, {});
     if (each.needs === 'window' || each.needs === 'duration') return judgeLoad(each, runs);
-    if (ofRecovery.includes(each)) return failures.judge(each);
-    return faults?.checks.find(({ text }) => text === each.text) ?? judge(each, {});
+    return failures.judge(each);
   };
   const hasEveryJob = runs.everyJob.open.length === 0;
   const simulated = requirements.map((each) =>
     withOwnFaults(judgeOne(each), faults, each.needs === 'duration' && hasEveryJob),
   );
-  const checks = [
-    ...withGaps(simulated, requirements, lastingGaps(scenario), runs.loaded),
+  const calm = [...runs.loaded, ...(whole ? [whole] : [])];
+  const all = [...calm, ...(faults?.samples ?? [])];
+  const unstated = [
+    ...all.flatMap(invariantsOpenIn),
+    ...[...calm, ...runs.forLimits].flatMap(crashesIn),
+    ...(whole ? violationsIn(whole) : []),
     ...(faults?.violations ?? []),
+  ].filter(({ text }) => simulated.every((each) => each.text !== text));
+  const checks = [
+    ...withGaps(simulated, requirements, lastingGaps(scenario), all),
+    ...new Map(unstated.map((each) => [each.text, each])).values(),
   ];
   const { bill, metrics } = runs.billed.result;
   const found: Review = {
@@ -70,9 +90,10 @@ export async function review(
     resources: devicesIn(runs.windows),
     machines: listMachines(scenario, runs),
     groups: listClientGroups(scenario, runs, checks),
-    recovery: failures.figures,
+    recovery: { ...failures.figures, ...(drilled && { availability: availabilityOf(drilled) }) },
     recoveryWarnings: failures.warnings,
     checks,
+    implied: judgeImplied(runs.windows, options.known?.implied),
     close: [...runs.close, ...(faults?.close ?? [])],
   };
   return { review: found, runs };
@@ -88,8 +109,16 @@ async function runsFor(
   const baseline = earlier?.everyJob.baseline ?? (await screen(run, simulator, options));
   if (options.depth === 'screen')
     return { ...(await screenLoad(baseline, simulator)), faults: null };
-  const load = await confirmLoad(baseline, simulator, options, earlier);
+  const whole = options.whole ? await withOwnStart(run, baseline.run, simulator) : undefined;
+  const load = await confirmLoad(baseline, simulator, options, earlier, whole);
   return { ...load, faults: await runOwnFaults(run, simulator, options) };
+}
+
+/** Returns `bare` without credits, and with the invariants of `given` unless faults test them. */
+function withOwnStart({ scenario, values }: Run, bare: Run, simulator: Simulator): Promise<Run> {
+  const { invariants } = values;
+  const kept = invariants !== undefined && scenario.faults.length === 0 && { invariants };
+  return deriveOrThrow(simulator, bare, { ...edited(bare, spendCredits), ...kept });
 }
 
 async function recoveryOf(

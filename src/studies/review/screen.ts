@@ -1,5 +1,6 @@
 /** Runs a window at each peak of a scenario. */
 
+import type { StopRule } from '../../run/experiment/options.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { type Baseline, baselineOf, OF_THE_FILE, type Peak } from '../baseline/baseline.ts';
 import { conductOne, deriveOrThrow } from '../experiments/executor.ts';
@@ -8,6 +9,7 @@ import { inLockstep } from '../lockstep.ts';
 import { withoutFaults } from '../shortcuts/window.ts';
 import type { Simulator } from '../simulator.ts';
 import { removing } from '../values.ts';
+import { NEAR_MISS } from '../verdicts/noise.ts';
 import type { KnownWorkload, ReviewOptions } from './options.ts';
 
 /** Measures a scenario of which nothing is known. Throws `CannotStudy`. */
@@ -19,8 +21,9 @@ export function measureBaseline(run: Run, simulator: Simulator, seed: number): P
 export async function screen(
   given: Run,
   simulator: Simulator,
-  { seed, known }: ReviewOptions,
+  options: ReviewOptions,
 ): Promise<Baseline> {
+  const { seed, known } = options;
   const slowest = await withSlowestChoice(given, simulator);
   if (known === undefined) return measureBaseline(slowest, simulator, seed);
 
@@ -29,7 +32,8 @@ export async function screen(
   const peaks = await inLockstep(simulator, known.peaks, async (peak, own): Promise<Peak> => {
     if (!known.place && 'result' in peak) return peak;
     const frozen = await placed(peak.frozen, known, own);
-    const window = await conductOne(own, { run: await placed(peak.run, known, own), seed });
+    const short = await placed(peak.run, known, own);
+    const window = await conductOne(own, { run: short, seed, stop: stopRuleOf(options) });
     return { phase: peak.phase, length: peak.length, frozen, ...window };
   });
   return { run, seed, peaks, transactions: known.transactions, data: known.data };
@@ -42,4 +46,8 @@ export async function placed(
   simulator: Simulator,
 ): Promise<Run> {
   return withSlowestChoice((await known.place?.(template)) ?? template, simulator);
+}
+
+export function stopRuleOf({ stopsEarly }: ReviewOptions): StopRule | undefined {
+  return stopsEarly ? { missesBy: NEAR_MISS } : undefined;
 }

@@ -15,7 +15,7 @@ export interface Verdict {
   readonly hasMargin: boolean;
   /** Describes the busiest resource above the margin; null if there is none. */
   readonly excess: string | null;
-  /** Those of the review, and that of a stated margin. */
+  /** Those of the review, the implied ones that it misses, and that of a stated margin. */
   readonly checks: readonly Judgement[];
 }
 
@@ -23,7 +23,7 @@ export interface Verdict {
 export function verdictOf(review: Review, margin: Margin | null): Verdict {
   const overload = overloadOf(review, margin);
   const { excess, stated } = judgeMargin(review, margin);
-  const checks = [...review.checks, ...stated];
+  const checks = [...review.checks, ...(overload ? [] : missedOf(review.implied)), ...stated];
   const verdict = {
     ...statusOf(overload, checks),
     hasMargin: !overload && !excess,

@@ -17,10 +17,11 @@ export async function cyclesAfter(
   simulator: Simulator,
   seed: number,
   isWanted: (window: Sample) => boolean = lacksWriteBack,
+  stop?: Experiment['stop'],
 ): Promise<Sample[]> {
   const experiments: Experiment[] = [];
   for (const window of windows.filter(isWanted))
-    experiments.push({ ...(await steadyRepeatOf(window, simulator)), seed });
+    experiments.push({ ...(await steadyRepeatOf(window, simulator)), seed, stop });
   return conduct(simulator, experiments);
 }
 

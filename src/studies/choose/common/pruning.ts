@@ -9,11 +9,11 @@ import { machineOf } from '../../../scenario/server-machine.ts';
 import { isJob } from '../../baseline/load-profile.ts';
 import type { Estimate } from '../../estimate/estimate.ts';
 import type { ServerEstimate } from '../../estimate/server.ts';
+import { isOpenLoop } from '../../review/implied.ts';
 import type { Sample } from '../../simulator.ts';
 import { worstShortfall } from '../../verdicts/noise.ts';
 import { rejectionsIn } from '../../verdicts/overload.ts';
 import { diskDemand } from '../../verdicts/utilization.ts';
-import { isOpenLoop } from '../implied.ts';
 
 /** An event that fewer transactions than this share meet does not move a 99th percentile. */
 const RARE = 0.005;
