@@ -13,15 +13,11 @@ import { readYaml } from '../scenario/document/yaml.ts';
 import { unknownAcceptedGaps } from '../scenario/lint/accepted-gaps.ts';
 import { unmeasuredMetrics } from '../scenario/lint/metrics.ts';
 import { unusedDefinitions } from '../scenario/lint/unused.ts';
+import { locateWarning } from '../scenario/lint/warning-names.ts';
 import { withCommentedGuesses } from '../scenario/migration/comments.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { inTextOrder, normalize } from '../scenario/normalize.ts';
-import {
-  locateWarning,
-  type Problem,
-  type ScenarioWarning,
-  type WarningFinding,
-} from '../scenario/problem.ts';
+import type { Problem, ScenarioWarning, WarningFinding } from '../scenario/problem.ts';
 import type { ResolveOptions } from '../scenario/resolve/context.ts';
 import { expandRuns, type Run } from '../scenario/variants.ts';
 

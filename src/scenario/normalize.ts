@@ -8,15 +8,10 @@ import { gapsOf, withoutClosedGaps } from './lint/gaps.ts';
 import { lint } from './lint/lint.ts';
 import { withoutMinorGuesses } from './lint/minor-guesses.ts';
 import { unseenWrites } from './lint/unseen-writes.ts';
+import { locateWarning } from './lint/warning-names.ts';
 import { migrateValues } from './migration/values.ts';
 import type { Scenario } from './model.ts';
-import {
-  type Finding,
-  locateWarning,
-  MOST_PROBLEMS,
-  type Problem,
-  type ScenarioWarning,
-} from './problem.ts';
+import { type Finding, MOST_PROBLEMS, type Problem, type ScenarioWarning } from './problem.ts';
 import { contextOf, type PipelineOptions } from './resolve/context.ts';
 import { resolveScenario } from './resolve/scenario.ts';
 import { findingsOf } from './schema/issues.ts';

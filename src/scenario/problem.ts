@@ -1,6 +1,6 @@
-import { type Declared, type GapKind, gapName } from '../measure/uncertainty/gaps.ts';
-import type { OmissionCode, ScenarioWarningCode, Warned, Warning } from '../measure/warnings.ts';
-import { type SqlSubject, subjectName, subjectText } from '../sql/compile/subjects.ts';
+import type { Declared, GapKind } from '../measure/uncertainty/gaps.ts';
+import type { OmissionCode, ScenarioWarningCode, Warning } from '../measure/warnings.ts';
+import type { SqlSubject } from '../sql/compile/subjects.ts';
 import type { Evidence } from '../unmodelled/effects.ts';
 
 /** An error or warning in a scenario, with its location. */
@@ -118,42 +118,12 @@ export function omissions(code: OmissionCode, findings: readonly Omission[]): Wa
   return findings.map((each) => ({ ...each, code }));
 }
 
-/** Maps a warning to its source location, and keeps its code and data. */
-export function locateWarning(
-  locate: (finding: Finding) => Problem,
-  warning: WarningFinding,
-): ScenarioWarning {
-  const { code, gap = 'none', evidence, objection, object, ...rest } = warning;
-  const { guessedFor, guesses, isUnsimulated, ...finding } = rest;
-  return {
-    ...locate(object ? { ...finding, what: subjectText(object) } : finding),
-    code,
-    ...(object && { object }),
-    ...(gap !== 'none' && { gap, ...(evidence && { evidence }) }),
-    ...(objection === undefined ? {} : { objection }),
-    ...(guessedFor && { isGuess: true }),
-    ...(isUnsimulated && { isUnsimulated }),
-    ...(guesses && { guesses: guesses.map((each) => locateWarning(locate, each)) }),
-  };
-}
-
 /** Returns a scenario's warning as a result holds it, without its location. */
 export function resultWarning(warning: ScenarioWarning): Warning {
   const { code, gap, what: subject, guesses } = warning;
   const data = { ...(guesses && { count: guesses.length }), ...(gap && { gap }) };
   // Its gap was declared when the scenario was loaded, and `none` is left out of a result.
   return { code, subject, ...data, text: problemText(warning) } as Warning;
-}
-
-/** Returns the name by which `accept_gaps` knows a scenario's warning. */
-export function gapNameOf({ what, object }: ScenarioWarning): string {
-  return gapName(object ? subjectName(object) : what);
-}
-
-/** Returns the field in which a result holds the names of the gaps about objects, if it has any. */
-export function gapNamesField(warnings: readonly ScenarioWarning[]): Pick<Warned, 'gapNames'> {
-  const names = warnings.flatMap((each) => (each.object ? [[each.what, gapNameOf(each)]] : []));
-  return names.length > 0 ? { gapNames: Object.fromEntries(names) } : {};
 }
 
 /** The texts of the scenario's warnings that a search leaves out of its answer. */

@@ -8,9 +8,9 @@ import {
   type ScenarioDocument,
   startsWith,
 } from '../document/document.ts';
+import { locateWarning } from '../lint/warning-names.ts';
 import {
   type Finding,
-  locateWarning,
   type Path,
   type PlainCode,
   type Problem,

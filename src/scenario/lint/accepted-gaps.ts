@@ -2,10 +2,11 @@
 import { isAccepted } from '../../measure/uncertainty/gaps.ts';
 import type { Warning } from '../../measure/warnings.ts';
 import { isMap } from '../expand/expansion.ts';
-import { gapNameOf, type ScenarioWarning, type WarningFinding } from '../problem.ts';
+import type { ScenarioWarning, WarningFinding } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { Run } from '../variants.ts';
 import { gapsOf } from './gaps.ts';
+import { gapNameOf } from './warning-names.ts';
 
 /** The codes of the warnings that declare a gap during a run or a study, and name it. */
 const CODES: readonly Warning['code'][] = [

@@ -3,10 +3,11 @@
 import { type Gap, type GapKind, gapOf, unaccepted } from '../../measure/uncertainty/gaps.ts';
 import { followsFault } from '../../unmodelled/effects.ts';
 import type { Scenario } from '../model.ts';
-import { gapNameOf, problemText, type ScenarioWarning, type WarningFinding } from '../problem.ts';
+import { problemText, type ScenarioWarning, type WarningFinding } from '../problem.ts';
 import { plannedNames } from '../resolve/workload/plans.ts';
 import { type Outcome, type Unread, unreadOf } from '../unread.ts';
 import { measuredGaps } from './measured-gaps.ts';
+import { gapNameOf } from './warning-names.ts';
 
 /** The kinds that only change how much work a statement does, which a fit corrects. */
 const FITTED: readonly GapKind[] = ['work', 'plan', 'overstated'];

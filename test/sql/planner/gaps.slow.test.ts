@@ -1,7 +1,7 @@
 /** The gaps that warnings declare, which decide whether a check may pass. */
 import { expect, test } from 'vitest';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
-import { gapNameOf } from '../../../src/scenario/problem.ts';
+import { gapNameOf } from '../../../src/scenario/lint/warning-names.ts';
 import { readScripts } from '../../../src/scenario/scripts.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
