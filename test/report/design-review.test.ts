@@ -102,6 +102,12 @@ test('a rival’s failover between regions needs a script', () => {
   expect(summaryOf([best, design('global', 'meets', figures)])).toMatch(/`global`: .* a script/);
 });
 
+test.each([true, undefined])('limits on disasters (%s) name a missing copy', (limitsDisasters) => {
+  expect(summaryOf([best], { limitsDisasters }).includes('no copy in a second region')).toBe(
+    limitsDisasters === true,
+  );
+});
+
 test('a refusal of no loss with the region names the remedy', () => {
   const requiredSurvival = { loss: 'region', rto: null, rpo: 0 };
   const text = summaryOf([rejected, { ...rejected, name: 'b' }], { requiredSurvival });

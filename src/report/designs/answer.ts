@@ -423,8 +423,7 @@ function regionSentence({ figures }: BuiltDesign, comparison: DesignComparison):
     return `Its failover to ${place} needs a member of etcd in a third region.`;
   if (method === 'failover')
     return `Its failover to ${place} is automatic only if you write a script for that.`;
-  const checks = comparison.designs.flatMap((design) => design.checks);
-  if (method !== 'none' || !checks.some(({ text }) => text.startsWith('disaster '))) return '';
+  if (method !== 'none' || !comparison.limitsDisasters) return '';
   return (
     'It has no copy in a second region, so it can only wait until a failed region returns. To ' +
     'require a copy, give --survive region.'

@@ -73,6 +73,8 @@ export interface DesignComparison extends Assumed, Warned, Matched {
   /** From 0 to 1; null if none is required. */
   readonly requiredAvailability: number | null;
   readonly requiredSurvival: RequiredSurvival | null;
+  /** Set if `drill.disaster` states a limit. */
+  readonly limitsDisasters?: true;
   /** Without a recommendation, the names of the designs that come nearest, the nearest first. */
   readonly nearest: readonly string[];
   /** For each winner that has a rival, an estimate of the changes that would replace it. */

@@ -87,10 +87,12 @@ export async function compareDesigns(
     sites,
   });
   const { scenario } = basis.run;
+  const { rto = null, rpo = null } = scenario.drill?.disaster ?? {};
   const question = {
     cloud: options.cloud ?? cloudOf(region ?? '') ?? scenarioCloud(basis.current),
     requiredAvailability: scenario.drill?.availability ?? null,
     requiredSurvival: survivalIn(basis.run),
+    ...((rto !== null || rpo !== null) && { limitsDisasters: true as const }),
     ...matchField(run.scenario),
   };
   const isRegionAssumed = assumedIn(moved, [], false).some(({ code }) => code === 'region');
