@@ -44,7 +44,7 @@ describe('the README', () => {
 
   it('shows lines of the comparison of a shipped topology with designs, in their order', () => {
     const words = blocks('sh')[2]!.trim().split(' ').slice(2);
-    expect(words).toEqual(expect.arrayContaining(['--as-written', '--designs']));
+    expect(words).toEqual(expect.arrayContaining(['docs/examples/my-cluster.yaml', '--designs']));
     const printed = pgherd(...words).split('\n');
     let next = 0;
     for (const line of blocks('text')[1]!.trimEnd().split('\n')) {

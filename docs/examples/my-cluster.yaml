@@ -1,5 +1,5 @@
 # A Patroni pair in one zone. To compare it with ready-made designs, run:
-# pgherd compare my-cluster.yaml --as-written --designs rds-multi-az,patroni-sync
+# pgherd compare my-cluster.yaml --designs rds-multi-az,patroni-sync
 network: { zones: { a: us-east-1 } }
 hardware:
   db: { instance: m7g.xlarge, disk: { kind: gp3, size: 400GB } }

@@ -71,7 +71,7 @@ Examples:
   $ pgherd compare --designs single,rds-multi-az,aurora,patroni --load 2000/s --data 200GB
   $ pgherd compare --designs rds-multi-az,aurora --server db.r6g.xlarge --cpu 40% --growth 2x/year
   $ pgherd compare shop.yaml --designs aurora,patroni+pooler --slo 'commits.lost == 0'
-  $ pgherd compare today.yaml planned.yaml --as-written --designs aurora --html review.html
+  $ pgherd compare today.yaml planned.yaml --survive zone --designs aurora --html review.html
   $ pgherd compare small.yaml large.yaml            compare two instance types
   $ pgherd compare patroni.yaml rds.yaml --seeds 20 --html topologies.html`;
 
@@ -280,14 +280,15 @@ function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => vo
       'A design is a ready-made topology, such as aurora or patroni. Given a load or --designs, ' +
         'pgherd estimates the hardware, cost and downtime of each design, confirms the leading ' +
         'ones by a run, and recommends one. The load is that of a typical application, or of one ' +
-        'scenario file. Given only scenario files, pgherd runs each with the same random seeds, ' +
-        'and marks the differences from the first one that are statistically significant. With ' +
-        '--as-written, it reviews the topology of each file as it would review a design.',
+        'scenario file, whose own topology then stands beside the designs. Given only several ' +
+        'files, pgherd runs each with the same random seeds, and marks the differences from the ' +
+        'first one that are statistically significant. With --as-written or a requirement such ' +
+        'as --survive, it reviews the topology of each file instead.',
     )
     .argument('[file...]', 'scenario files, or names of bundled scenarios')
     .option(
       '--as-written',
-      'review the files with their own servers: price, utilization, latency and recovery',
+      'review the files in detail and count them for the exit status; add only named designs',
     )
     .option('--variant <name>', 'with --as-written, review this variant too (repeatable)', collect);
   addDesignOptions(compare)
@@ -312,11 +313,7 @@ function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => vo
       const { asksForDesigns, designsAsFiles, misuseOf } = await import('./compare/misuse.ts');
       const misuse = designsAsFiles(files, compare, io) ?? misuseOf(files, options);
       if (misuse !== null) return finish(refuse([`pgherd: ${misuse}`], io));
-      if (options.asWritten) {
-        const { asWrittenCommand } = await import('./compare/as-written.ts');
-        return finish(await asWrittenCommand(files, options, io));
-      }
-      const command = asksForDesigns(options)
+      const command = asksForDesigns(files, options)
         ? (await import('./compare/designs.ts')).designsCommand
         : (await import('./compare/scenarios.ts')).compareCommand;
       finish(await command(files, options, io));

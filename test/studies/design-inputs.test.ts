@@ -1,7 +1,7 @@
 /** The inputs of a comparison of designs: what they mean, and what they refuse. */
 import { expect, test } from 'vitest';
 import { flagOf } from '../../src/cli/commands/compare-options.ts';
-import { misuseOf } from '../../src/cli/compare/misuse.ts';
+import { asksForDesigns, misuseOf } from '../../src/cli/compare/misuse.ts';
 import { WORKLOADS } from '../../src/components/workloads/catalog.ts';
 import { GIB } from '../../src/hardware/sizes.ts';
 import { assumedRows } from '../../src/report/designs/question.ts';
@@ -192,8 +192,21 @@ test('a scenario takes the inputs that do not describe a workload', async () => 
   expect(misuseOf(['a.yaml'], { designs: ['rds'], workingSet: '5%' })).toContain('--working-set');
   expect(misuseOf(['a.yaml', 'b.yaml'], { backups: true })).toBe(null);
   expect(misuseOf(['a.yaml', 'b.yaml'], { backups: false })).toContain(
-    '--no-backups is for comparing designs',
+    '--no-backups changes only designs',
   );
+});
+
+test.each([
+  [['a.yaml'], { bill: true }, true],
+  [['a.yaml'], { seeds: 2 }, false],
+  [['a.yaml', 'b.yaml'], { bill: true, set: ['seed=2'] }, false],
+  [['a.yaml', 'b.yaml'], { survive: 'zone' }, true],
+  [['a.yaml', 'b.yaml'], { availability: false }, true],
+  [['a.yaml', 'b.yaml'], { variant: ['larger'] }, true],
+  [['a.yaml', 'b.yaml'], { designs: ['rds'] }, true],
+])('%j with %j compares topologies: %s', (files, given, expected) => {
+  const options = { backups: true, ...given };
+  expect([asksForDesigns(files, options), misuseOf(files, options)]).toEqual([expected, null]);
 });
 
 test('a tiny application is rounded up, with a note', () => {

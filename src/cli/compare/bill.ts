@@ -1,18 +1,26 @@
-/** The itemized bill that `--bill` adds to a comparison of designs in the terminal. */
+/** The itemized bills that `--bill` adds to a comparison in the terminal. */
 
 import { quotedName } from '../../measure/names.ts';
 import { billLines, sourceLines } from '../../report/bill.ts';
+import { withEscapedControls } from '../../report/control-characters.ts';
 import { findReviewed } from '../../report/designs/review.ts';
+import type { Comparison } from '../../report/designs/written/beside.ts';
 import type { Style } from '../../report/terminal/style.ts';
-import type { DesignComparison } from '../../studies/designs/result.ts';
+import type { WrittenComparison } from '../../studies/review/result.ts';
 
-/** Renders the bill of the recommended design, or else the nearest one; empty if none was sized. */
-export function renderDesignBill(comparison: DesignComparison, style: Style): string {
-  const design = findReviewed(comparison);
-  if (design === undefined) return '';
+/** Renders the bill of each reviewed topology, and of the recommended or the nearest design. */
+export function renderBills(comparison: Comparison | WrittenComparison, style: Style): string {
+  const all =
+    'isAsWritten' in comparison
+      ? comparison.designs
+      : [comparison.asWritten, findReviewed(comparison)];
+  const billed = withEscapedControls(all).flatMap((each) => {
+    if (!each?.figures) return [];
+    const owner = quotedName(each.name) + (each.status === 'estimated' ? ', estimated' : '');
+    return { owner, bill: each.figures.bill, monthly: each.figures.monthly };
+  });
+  if (billed.length === 0) return '';
 
-  const { bill, monthly } = design.figures;
-  const owner = quotedName(design.name) + (design.status === 'estimated' ? ', estimated' : '');
-  const sections = [billLines(owner, bill, monthly, style), sourceLines([{ bill }], style)];
-  return sections.map((lines) => `\n${lines.join('\n')}\n`).join('');
+  const bills = billed.map(({ owner, bill, monthly }) => billLines(owner, bill, monthly, style));
+  return [...bills, sourceLines(billed, style)].map((lines) => `\n${lines.join('\n')}\n`).join('');
 }

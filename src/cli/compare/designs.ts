@@ -1,24 +1,22 @@
-/** `pgherd compare --designs`: sizes named designs for one load, and compares them. */
+/** `pgherd compare` for topologies: sizes designs for one load, and reviews files beside them. */
 
 import { isPoorMatch } from '../../measure/match.ts';
 import { referencePlans } from '../../player/designs/plans.ts';
-import { renderComparisonHtml } from '../../report/designs/page.ts';
+import { type PageOptions, renderComparisonHtml } from '../../report/designs/page.ts';
 import { SAVED_HEADER, savedDesignText } from '../../report/designs/scenario-text.ts';
 import { renderComparison } from '../../report/designs/terminal/text.ts';
+import type { Comparison } from '../../report/designs/written/beside.ts';
+import type { Style } from '../../report/terminal/style.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { shippedPlans } from '../../sql/planner/cache.ts';
 import { listNames } from '../../studies/designs/candidates.ts';
 import { partsOf } from '../../studies/designs/choice/entries.ts';
 import { compareDesigns } from '../../studies/designs/comparison/compare.ts';
-import type { Posed } from '../../studies/designs/inputs/inputs.ts';
 import {
   applicationToday,
-  type Checked,
   type Inputs,
-  ownHardwareProblem,
+  type Posed,
   poseOnServer,
-  RATES,
-  readInputs,
   wishesOf,
 } from '../../studies/designs/inputs/inputs.ts';
 import {
@@ -26,79 +24,67 @@ import {
   scenarioRegion,
   scenarioSettings,
 } from '../../studies/designs/inputs/scenario-inputs.ts';
-import { countsQueries } from '../../studies/designs/load-text.ts';
 import type { DesignOptions } from '../../studies/designs/options.ts';
 import { listDesigns } from '../../studies/designs/own-designs.ts';
-import { INPUTS } from '../../studies/designs/question.ts';
 import type { DesignComparison } from '../../studies/designs/result.ts';
 import { contendersOf } from '../../studies/designs/winners.ts';
+import { reviewDesigns } from '../../studies/designs/written/designs.ts';
+import { compareReviews, type Reviewed } from '../../studies/review/as-written.ts';
+import type { WrittenComparison } from '../../studies/review/result.ts';
+import { standingOf } from '../../studies/review/standing.ts';
 import { isSetAside } from '../../studies/verdicts/judge.ts';
 import type { Source } from '../../workers/model.ts';
-import { type DesignsOptions, flagOf } from '../commands/compare-options.ts';
-import { commandLine } from '../commands/replay.ts';
+import type { DesignsOptions } from '../commands/compare-options.ts';
 import { EXIT, type ExitStatus, refuse } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { withAvailability } from '../options/availability.ts';
 import { reportPaths } from '../options/report-files.ts';
-import { pageCommand } from '../page-command.ts';
 import { SavingFolder } from '../saving-folder.ts';
 import { ScenarioSaver } from '../scenario-saver.ts';
 import { publishSearch, type Search, withSearch } from '../search.ts';
-import { renderDesignBill } from './bill.ts';
+import { renderBills } from './bill.ts';
 import { sortSettings } from './design-settings.ts';
+import { commandOf, readDesignInputs, refuseInputs } from './inputs.ts';
+import {
+  hasTopology,
+  requestOf,
+  reviewBeside,
+  reviewOwn,
+  withDistinctName,
+} from './own-topology.ts';
 import { readReviewDate } from './review-date.ts';
+import { listSubjects, type Subject } from './subjects.ts';
 
 const SAVED_DESIGN = { header: SAVED_HEADER, description: 'a saved design' };
-const NOT_IN_QUERIES =
-  'of a scenario counts its transactions; divide the queries by the statements in a transaction, ' +
-  'and give a rate such as 200/s';
+const QUIET_BASE = { baseOnly: true, warns: false };
 
 /** The options of a comparison that follow from the inputs. */
 type Asked = ReturnType<typeof wishesOf> &
   Pick<DesignOptions, 'application' | 'load' | 'region' | 'meanLoad' | 'derivations' | 'overrides'>;
-type Options = DesignsOptions & { file: string | undefined };
+
+interface Question {
+  readonly inputs: Inputs;
+  readonly options: DesignsOptions;
+  readonly page: PageOptions;
+  readonly io: Io;
+}
 
 export async function designsCommand(
-  [file]: readonly string[],
+  files: readonly string[],
   given: DesignsOptions,
   io: Io,
 ): Promise<ExitStatus> {
-  const options = { ...withAvailability(given), file };
-  const queries = RATES.find((key) => file !== undefined && countsQueries(options[key]));
-  if (queries) return refuseInputs({ ok: false, problems: { [queries]: NOT_IN_QUERIES } }, io);
-  const inputs = readDesignInputs(options, io);
+  const options = { ...withAvailability(given), ...(files.length > 1 && { asWritten: true }) };
+  const inputs = readDesignInputs(files, options, io);
   if (typeof inputs === 'number') return inputs;
-  return (file === undefined ? ofApplication : ofScenario)(inputs, options, io);
+  const date = options.html ? readReviewDate(io.env.SOURCE_DATE_EPOCH) : undefined;
+  if (typeof date === 'string') return refuse([`pgherd: ${date}`], io);
+  const page = { version: io.version, command: commandOf(files, options), date };
+  const question = { inputs, options, page, io };
+  const [file] = files;
+  if (file === undefined) return ofApplication(question);
+  return options.asWritten ? ofFiles(files, question) : ofScenario(file, question);
 }
-
-/** Returns the inputs of a comparison, or refuses them and returns the exit status. */
-export function readDesignInputs(options: DesignsOptions, io: Io): Inputs | ExitStatus {
-  const inputs = readInputs(options, flagOf);
-  if (!inputs.ok) return refuseInputs(inputs, io);
-  const unused = ownHardwareProblem(options.designs ?? [], inputs.value);
-  if (unused) return refuseInputs({ ok: false, problems: unused }, io);
-  const count = serverCountProblem(options.designs, inputs.value);
-  if (count) return refuseInputs({ ok: false, problems: count }, io);
-  for (const note of inputs.value.adjustments ?? []) io.stderr.write(`note: ${note}\n`);
-  return inputs.value;
-}
-
-/** Returns the reason if `--replicas` or `--workers` would change none of the designs. */
-function serverCountProblem(names: readonly string[] | undefined, { replicas, workers }: Inputs) {
-  const sharded = names?.map((name) => Boolean(partsOf(name, false, undefined).design.shards));
-  if (workers && sharded?.includes(true) === false)
-    return { workers: 'is used by no design; add citus to --designs' };
-  if (replicas && sharded?.includes(false) === false)
-    return { replicas: 'does not apply to citus; give it more workers with --workers' };
-  return null;
-}
-
-function refuseInputs({ problems }: Checked<unknown> & { ok: false }, io: Io): ExitStatus {
-  const lines = Object.entries(problems).map(([key, why]) => `pgherd: ${flagOf(key)} ${why}`);
-  return refuse(lines, io);
-}
-
-const QUIET_BASE = { baseOnly: true, warns: false };
 
 /** The built-in statements need no planner, unless `--set` may have changed them. */
 function sourceOf({ scenario, application }: Posed, set: readonly string[]): Source {
@@ -107,54 +93,101 @@ function sourceOf({ scenario, application }: Posed, set: readonly string[]): Sou
   return { ...source, reference: referencePlans(shippedPlans, [application.workload ?? 'shop']) };
 }
 
-async function ofApplication(inputs: Inputs, options: Options, io: Io): Promise<ExitStatus> {
-  const today = applicationToday(inputs, options.designs);
+async function ofApplication(question: Question): Promise<ExitStatus> {
+  const { inputs, options, io } = question;
+  const { designs } = options;
+  const today = applicationToday(inputs, designs);
   if (!today.ok) return refuseInputs(today, io);
-  const posed = await poseOnServer(inputs, today.value, options.designs);
+  const posed = await poseOnServer(inputs, today.value, designs);
   if (!posed.ok) return refuseInputs(posed, io);
-  const { application, derivations } = posed.value;
+  const { application, derivations, scenario } = posed.value;
   const asked = {
     application,
     meanLoad: application.meanLoad,
     derivations,
-    ...wishesOf(inputs, posed.value.today, options.designs),
+    ...wishesOf(inputs, posed.value.today, designs),
   };
-  const question = { designs: options.designs, ...asked };
-  const settings = await sortSettings(posed.value.scenario, options.set ?? [], question, io);
+  const settings = await sortSettings(scenario, options.set ?? [], { designs, ...asked }, io);
   const { ofScenario: set, overrides, refusals } = settings;
   if (refusals.length > 0) return refuse(refusals, io);
   return withSearch(sourceOf(posed.value, set), { ...options, ...QUIET_BASE, set }, io, (search) =>
-    answer(search, { overrides, ...asked }, options, io),
+    answer(search, { overrides, ...asked }, question),
   );
 }
 
-async function ofScenario(inputs: Inputs, options: Options, io: Io): Promise<ExitStatus> {
-  const { file, designs } = options;
-  const question = { designs, ...wishesOf(inputs, undefined, designs) };
-  const { overrides, ...settings } = await sortSettings(file!, options.set ?? [], question, io);
+async function ofScenario(file: string, question: Question): Promise<ExitStatus> {
+  const { inputs, options, io } = question;
+  const { designs } = options;
+  const wished = { designs, ...wishesOf(inputs, undefined, designs) };
+  const { overrides, ...settings } = await sortSettings(file, options.set ?? [], wished, io);
   if (settings.refusals.length > 0) return refuse(settings.refusals, io);
   const set = [...scenarioSettings(inputs), ...settings.ofScenario];
-  return withSearch(file!, { ...options, ...QUIET_BASE, set }, io, async (search) => {
-    const request = search.requests[0]!;
-    const load = await scenarioLoad(inputs, request, search.simulator, options.designs);
+  return withSearch(file, { ...options, ...QUIET_BASE, set }, io, async (search) => {
+    const request = requestOf(search);
+    const load = await scenarioLoad(inputs, request, search.simulator, designs);
     if (!load.ok) return refuseInputs(load, io);
     const region = scenarioRegion(inputs, request.run);
-    const wishes = wishesOf(inputs, load.value.today, options.designs);
-    const asked = { region, overrides, ...load.value, ...wishes };
-    const status = await answer(search, asked, options, io);
-    const { scenario, values } = request.run;
-    const hasTopology = scenario.servers.size > 1 || 'hardware' in values;
-    if (hasTopology && status !== EXIT.badInput && !options.quiet) {
-      const hint = 'add --as-written to review those too';
-      io.stderr.write(`note: the designs replace the servers of ${file}; ${hint}\n`);
-    }
-    return status;
+    const wishes = wishesOf(inputs, load.value.today, designs);
+    return answer(search, { region, overrides, ...load.value, ...wishes }, question);
   });
 }
 
-async function answer(search: Search, asked: Asked, options: Options, io: Io): Promise<ExitStatus> {
-  const { run, seed } = search.requests[0]!;
-  const { designs, backups, save } = options;
+/** Reviews each file and variant, and then the named designs for the first file's workload. */
+async function ofFiles(files: readonly string[], question: Question): Promise<ExitStatus> {
+  const { inputs, options, io } = question;
+  const { variant: variants = [], ...shared } = options;
+  const common = { ...shared, set: [...scenarioSettings(inputs), ...(options.set ?? [])] };
+  const subjects = await listSubjects(files, variants, common, io);
+  if ('messages' in subjects) return refuse(subjects.messages, io);
+
+  const all: Reviewed[] = [];
+  const add = ({ file, variant }: Subject, review: (search: Search) => Promise<Reviewed[]>) => {
+    const chosen = variant === undefined ? { baseOnly: true } : { variant: [variant] };
+    const seed = all[0] && { seed: all[0].review.seed };
+    return withSearch(file, { ...common, ...chosen, ...seed, warns: false }, io, async (search) => {
+      const earlier = all.map((each) => each.review);
+      all.push(...(await review(search)).map((each) => withDistinctName(each, earlier)));
+      return EXIT.held;
+    });
+  };
+  for (const subject of subjects) {
+    const status = await add(subject, async (search) => [
+      await reviewOwn(search, subject, inputs, options),
+    ]);
+    if (status !== EXIT.held) return status;
+  }
+  if (options.designs && subjects[0]) {
+    const status = await add(subjects[0], (search) => {
+      const { run } = requestOf(search);
+      const wishes = wishesOf(inputs, undefined, options.designs);
+      const asked = { region: scenarioRegion(inputs, run), ...wishes };
+      return reviewDesigns(run, search.simulator, studyOptions(search, asked, options));
+    });
+    if (status !== EXIT.held) return status;
+  }
+
+  const comparison = compareReviews(all.map(({ review }) => review));
+  const scenarios = new Map(
+    all.flatMap(({ review, run }) => (run ? [[review.name, run.scenario] as const] : [])),
+  );
+  const json = { scenario: all[0]?.run?.scenario.name, ...comparison };
+  return publish({ comparison, scenarios, json }, question);
+}
+
+function studyOptions(
+  search: Search,
+  asked: Asked,
+  { designs, backups, availability }: DesignsOptions,
+): DesignOptions & { readonly seed: number } {
+  const [{ seed }, onStep] = [requestOf(search), search.announce];
+  return { designs, backups, seed, ...asked, availability: availability !== false, onStep };
+}
+
+/** Compares the designs, and then reviews the topology of their file, if it has one. */
+async function answer(search: Search, asked: Asked, question: Question): Promise<ExitStatus> {
+  const { inputs, options, io } = question;
+  const { run } = requestOf(search);
+  const { designs, save } = options;
   const saver = new ScenarioSaver(SAVED_DESIGN, options);
   const folder = save === undefined ? null : new SavingFolder(save, saver);
   const obstacle = folder?.obstacle(
@@ -168,51 +201,71 @@ async function answer(search: Search, asked: Asked, options: Options, io: Io): P
     reportPaths(options),
   );
   if (obstacle) return refuse([`pgherd: ${obstacle}`], io);
-  const date = options.html ? readReviewDate(io.env.SOURCE_DATE_EPOCH) : undefined;
-  if (typeof date === 'string') return refuse([`pgherd: ${date}`], io);
   const preview = (early: DesignComparison) =>
     search.preview((style) => renderComparison(early, style, options.verbose));
   const isDetailed = Boolean(options.verbose || options.json || options.html);
+  const hasOwn = !asked.application && hasTopology(run);
+  const [ofDesigns, ofFile] = hasOwn ? halvesOf(search) : [search, null];
   const scenarios = new Map<string, Scenario>();
-  const comparison = await compareDesigns(run, search.simulator, {
-    designs,
-    backups,
-    seed,
-    ...asked,
+  const sized = await compareDesigns(run, search.simulator, {
+    ...studyOptions(ofDesigns, asked, options),
     isEstimate: options.estimate,
     showsAll: isDetailed,
     scaling: isDetailed,
     sensitivity: isDetailed,
-    availability: options.availability !== false,
-    onStep: search.announce,
     onEstimated: preview,
     onSized: (name, scenario) => scenarios.set(name, scenario),
   });
+  if (ofFile && !options.estimate) preview(sized);
+  const own =
+    ofFile &&
+    withDistinctName(await reviewBeside(ofFile, asked.load, inputs, options), sized.designs);
+  if (own?.run) scenarios.set(own.review.name, own.run.scenario);
   search.end();
-  const built = comparison.designs.filter(({ scenario }) => scenario !== null);
+
+  const comparison = { ...sized, ...(own && { asWritten: own.review }) };
+  const built = sized.designs.filter(({ scenario }) => scenario !== null);
   const names = built.map(({ name }) => name);
   const failure = folder?.save(names, built.map(savedDesignText));
   const written = folder === null || failure ? [] : names.map((name) => folder.pathOf(name));
-  const saved = written.length > 0 ? `\nwrote ${written.join(', ')}\n` : '';
-  const page = {
-    version: io.version,
-    command: commandOf(options.file ? [options.file] : [], options),
-    date,
-  };
-  const status = await publishSearch(
-    {
-      text: (style) =>
-        renderComparison(comparison, style, options.verbose) +
-        (options.bill ? renderDesignBill(comparison, style) : '') +
-        saved,
-      json: () => ({ pgherd: io.version, ...comparison, written }),
-      html: async () => renderComparisonHtml(comparison, scenarios, page),
-    },
-    statusOf(comparison),
-    options,
-    io,
-  );
+  const json = { ...comparison, written };
+  const status = await publish({ comparison, scenarios, json, written }, question);
   return failure ? refuse([`pgherd: ${failure}`], io) : status;
+}
+
+/** Divides the progress of a search between two studies, each of which counts from 0 to 1. */
+function halvesOf(search: Search): [Search, Search] {
+  const from = (start: number): Search => ({
+    ...search,
+    announce: (step, stage) =>
+      search.announce(step, stage && { ...stage, until: start + stage.until / 2 }),
+  });
+  return [from(0), from(0.5)];
+}
+
+interface Answer {
+  readonly comparison: Comparison | WrittenComparison;
+  /** The resolved scenario of each topology, by name. */
+  readonly scenarios: ReadonlyMap<string, Scenario>;
+  readonly json: object;
+  /** The paths of the saved designs. */
+  readonly written?: readonly string[];
+}
+
+function publish(
+  { comparison, scenarios, json, written = [] }: Answer,
+  { options, page, io }: Question,
+): Promise<ExitStatus> {
+  const renderings = {
+    text: (style: Style) =>
+      renderComparison(comparison, style, options.verbose) +
+      (options.bill ? renderBills(comparison, style) : '') +
+      (written.length > 0 ? `\nwrote ${written.join(', ')}\n` : ''),
+    json: () => ({ pgherd: io.version, ...json }),
+    html: () => renderComparisonHtml(comparison, scenarios, page),
+  };
+  const status = 'isAsWritten' in comparison ? EXIT[standingOf(comparison)] : statusOf(comparison);
+  return publishSearch(renderings, status, options, io);
 }
 
 function statusOf(comparison: DesignComparison): ExitStatus {
@@ -229,18 +282,4 @@ function statusOf(comparison: DesignComparison): ExitStatus {
   const isExpected = contendersOf(comparison.designs).length > 0 && !isPoorMatch(comparison);
   if (comparison.isEstimate) return isExpected && !isRequired ? EXIT.held : EXIT.inconclusive;
   return statuses.includes('undecided') ? EXIT.inconclusive : EXIT.failed;
-}
-
-/** Returns the command that reproduces a page. */
-export function commandOf(files: readonly string[], options: DesignsOptions): string {
-  const { designs } = options;
-  const words = [
-    ...(options.asWritten ? ['--as-written'] : []),
-    ...(designs ? ['--designs', designs.join(',')] : []),
-    ...(options.estimate ? ['--estimate'] : []),
-    ...INPUTS.flatMap((key) => (options[key] === undefined ? [] : [flagOf(key), options[key]])),
-    ...(options.backups === false ? ['--no-backups'] : []),
-    ...(options.availability === false ? ['--no-availability'] : []),
-  ];
-  return `${pageCommand('compare', files, options)} ${commandLine(words)}`;
 }

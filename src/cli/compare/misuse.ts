@@ -68,34 +68,31 @@ function isGivenIn(options: DesignsOptions): (key: string) => boolean {
   return (key) => key in options && (key !== 'backups' || !options.backups);
 }
 
-/** Whether the options ask for a comparison of designs, and not for one of scenarios. */
-export function asksForDesigns(options: DesignsOptions): boolean {
-  return options.designs !== undefined || OWN_OPTIONS.some(isGivenIn(options));
+/** Returns the first option that only a comparison of runs has. */
+function findRunOption(options: DesignsOptions): string | undefined {
+  const known: readonly string[] = [...OWN_OPTIONS, ...SHARED_OPTIONS, ...OF_FILES];
+  return Object.keys(options).find((key) => !known.includes(key));
+}
+
+/** Whether the command compares topologies, and not the runs of scenarios. */
+export function asksForDesigns(files: readonly string[], options: DesignsOptions): boolean {
+  const keys = [...OWN_OPTIONS, 'designs', 'asWritten', 'variant'];
+  return keys.some(isGivenIn(options)) || (files.length === 1 && !findRunOption(options));
 }
 
 /** Returns what is wrong with the combination of files and options of `compare`, or null. */
 export function misuseOf(files: readonly string[], options: DesignsOptions): string | null {
-  if (options.asWritten) return misuseAsWritten(files, options);
+  if (!asksForDesigns(files, options))
+    return files.length > 0 ? null : `compare needs scenario files or a load: \`${EXAMPLE}\``;
+  if (options.asWritten || files.length > 1) return misuseAsWritten(files, options);
   if (options.variant)
     return '--variant needs --as-written; `pgherd run --seeds 5` also compares variants';
-  const isGiven = isGivenIn(options);
-  const own = OWN_OPTIONS.find(isGiven);
-  if (!asksForDesigns(options))
-    return files.length > 0 ? null : `compare needs scenario files or a load: \`${EXAMPLE}\``;
-  if (own && options.designs === undefined && files.length > 1) {
-    const flag = flagOf(options[own] === false ? `no-${own}` : own);
-    if (OF_FILES.includes(own)) return `${flag} needs --as-written with several files`;
-    return `${flag} is for comparing designs, which takes at most one scenario: \`${EXAMPLE}\``;
-  }
   if (options.estimate && options.save !== undefined)
     return '--save writes the designs that have run; leave out --estimate';
-  const known: readonly string[] = [...OWN_OPTIONS, ...SHARED_OPTIONS];
-  const other = Object.keys(options).find((key) => !known.includes(key));
+  const other = findRunOption(options);
   if (other !== undefined)
     return `${flagOf(other)} does not work with designs; --save them and run those files`;
-  if (files.length > 1)
-    return '--designs takes the workload of one scenario; name only one, or add --as-written';
-  const described = OF_THE_APPLICATION.find(isGiven);
+  const described = OF_THE_APPLICATION.find(isGivenIn(options));
   if (files.length === 0 || described === undefined) return null;
   return `${flagOf(described)} describes the typical application; ${files[0]} has its own workload`;
 }
@@ -112,5 +109,6 @@ function misuseAsWritten(files: readonly string[], options: DesignsOptions): str
   if (OF_DESIGNS.includes(other))
     return `${flag} changes only designs; add --designs, or change the files with --set`;
   const remedy = INPUTS.some((key) => key === other) ? 'state it in the files' : 'leave it out';
-  return `${flag} does not work with --as-written; ${remedy}`;
+  const review = options.asWritten ? 'with --as-written' : 'in a review of several files';
+  return `${flag} does not work ${review}; ${remedy}`;
 }

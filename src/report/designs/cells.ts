@@ -3,8 +3,7 @@
 import { CLOUDS } from '../../hardware/presets/clouds.ts';
 import { HOURS_PER_MONTH } from '../../hardware/presets/series.ts';
 import { formatPercent, formatPercentDown, formatWhole, significant } from '../../kernel/format.ts';
-import type { DesignFigures } from '../../studies/designs/result.ts';
-import type { BuiltDesign } from '../../studies/designs/winners.ts';
+import type { ComparedDesign, DesignFigures } from '../../studies/designs/result.ts';
 import type { Availability } from '../../studies/failover/availability.ts';
 import type { ReviewRow } from '../../studies/failover/review-row.ts';
 import { downtimeText } from '../drill/wording.ts';
@@ -13,13 +12,15 @@ export const NO_FIGURE = '–';
 
 export const SPARE_NOTE = 'A time with + starts once a spare machine is ready; none is included.';
 
+type Judged = Pick<ComparedDesign, 'name' | 'status' | 'reason'>;
+
 /** Returns `✗` for a design that fails or is expected to, and `?` for an undecided one. */
-export function markOf({ status, reason }: BuiltDesign): '' | '✗' | '?' {
+export function markOf({ status, reason }: Judged): '' | '✗' | '?' {
   if (status === 'meets' || (status === 'estimated' && reason === null)) return '';
   return status === 'undecided' ? '?' : '✗';
 }
 
-export function markedName(design: BuiltDesign): string {
+export function markedName(design: Judged): string {
   return `${design.name} ${markOf(design)}`.trimEnd();
 }
 

@@ -14,11 +14,14 @@ dt { color: var(--faint); font-size: .9em; } dd { margin: 0; font-weight: 600; }
 .figures.of-designs td { white-space: nowrap; }
 .figures.of-designs tbody th { overflow-wrap: normal; }
 @media screen and (min-width: 56rem) { .figures.of-designs tbody th { white-space: nowrap; } }
+#overview .figures tbody th, .client-groups .figures tbody th { white-space: pre; }
+.topology-review td { white-space: normal; } .topology-review h3 { margin: 1rem 0 .3rem; }
 @page { margin: 14mm; }
 @media print {
   details:not([open]), #appendix:not(:has([open])), #command { display: none; }
   body { line-height: 1.4; } p { margin-block: .4rem; } footer { margin: 1rem 0 0; }
   #failures, #topology, #bill, #growth, .overview { break-inside: avoid; }
+  .topology-review { break-before: page; }
   #topology svg { max-height: 105mm; min-width: 0 !important; }
   #failures .figures { font-size: 9.5px; } #bill .figures { font-size: 10px; }
   #bill tr > * { padding-block: .1rem; }

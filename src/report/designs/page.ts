@@ -1,4 +1,4 @@
-/** Renders a comparison of designs as a document for a reviewer, with a folded appendix. */
+/** Renders a comparison of designs, or of topologies as they are written, for a reviewer. */
 
 import type { Scenario } from '../../scenario/model.ts';
 import { periodText } from '../../studies/designs/growth.ts';
@@ -10,21 +10,21 @@ import {
   leadersOf,
 } from '../../studies/designs/winners.ts';
 import type { Availability } from '../../studies/failover/availability.ts';
+import type { BuiltTopology, WrittenComparison } from '../../studies/review/result.ts';
+import { standingOf } from '../../studies/review/standing.ts';
 import { isSetAside } from '../../studies/verdicts/judge.ts';
-import { assumptionSection, otherWarnings } from '../assumptions.ts';
+import { assumptionRows, assumptionSection, otherWarnings } from '../assumptions.ts';
 import { chanceText } from '../drill/wording.ts';
 import { withCodeSpans } from '../html/code-spans.ts';
-import { renderDocument, warningSection } from '../html/document.ts';
+import { type Document, renderDocument, warningSection } from '../html/document.ts';
 import { html, type Markup } from '../html/markup.ts';
-import { scrolling, table, tabs } from '../html/tables-and-tabs.ts';
+import { scrolling, tabs } from '../html/tables-and-tabs.ts';
 import { prose, withoutFlags } from '../html/without-flags.ts';
 import { matchNotes } from '../match.ts';
-import { billTable } from '../sizing-figures.ts';
 import { TOPOLOGY_CSS } from '../topology/style.ts';
 import { topologySvg } from '../topology/svg.ts';
 import { ladderSection } from './advice/ladder.ts';
 import { answerText, cautionLines, rejectionLines } from './answer.ts';
-import { mergeItems } from './bill-parts.ts';
 import { availabilityRange, hardwareText, markOf } from './cells.ts';
 import { CHARTS_CSS, comparisonCharts } from './charts.ts';
 import { withShownOptions } from './choice.ts';
@@ -42,6 +42,7 @@ import { scalingLines } from './scaling.ts';
 import { savedDesignText } from './scenario-text.ts';
 import {
   aligned,
+  billMarkup,
   choiceSection,
   detailSection,
   optionsMarkup,
@@ -54,8 +55,13 @@ import { inTermsOf } from './sites.ts';
 import { comparisonRows } from './table.ts';
 import { WEIGHT_FLAGS } from './weights.ts';
 import { legendText, noteParagraphs, reasonLines, workloadNote } from './wording.ts';
+import { besideOf, type Comparison, fileVerdict, withFileNotes } from './written/beside.ts';
+import { sideBySideSection, writtenSection } from './written/sections.ts';
+import { listBuilt, sideBySideRows } from './written/tables.ts';
+import { conditionText, matchSentences, verdictSentences } from './written/wording.ts';
 
-const NOT_RUN = 'This design was not run, so its hardware and its bill are estimates.';
+/** A page has room for this many designs beside a file's own topology. */
+const MOST_BESIDE = 4;
 
 export interface PageOptions {
   readonly version: string;
@@ -64,13 +70,58 @@ export interface PageOptions {
   readonly date?: Date | undefined;
 }
 
-/** `scenarios` has the resolved scenario of each design, by name, for its diagram. */
+type Scenarios = ReadonlyMap<string, Scenario>;
+
+/** The parts of the document that depend on the kind of comparison. */
+type Contents = Pick<
+  Document,
+  'facts' | 'answer' | 'caveat' | 'standing' | 'sections' | 'warnings'
+>;
+
+/** `scenarios` has the resolved scenario of each topology, by name, for its diagram. */
 export function renderComparisonHtml(
-  comparison: DesignComparison,
-  scenarios: ReadonlyMap<string, Scenario>,
+  comparison: Comparison | WrittenComparison,
+  scenarios: Scenarios,
   { version, command, date }: PageOptions,
 ): string {
+  return renderDocument({
+    title: 'Postgres design review',
+    date: date?.toISOString().slice(0, 10),
+    ...('isAsWritten' in comparison
+      ? writtenContents(comparison, scenarios)
+      : designContents(withFileNotes(comparison), scenarios)),
+    command,
+    version,
+    style: TOPOLOGY_CSS + CHARTS_CSS + OVERVIEW_CSS + PAGE_CSS,
+  });
+}
+
+function writtenContents(comparison: WrittenComparison, scenarios: Scenarios): Contents {
+  const built = listBuilt(comparison.designs);
+  const warnings = otherWarnings(comparison);
+  return {
+    facts: 'Each topology was simulated as it is written.',
+    answer: inLines(verdictSentences(comparison.designs).map(withCodeSpans)),
+    caveat: matchSentences(comparison).join(' '),
+    standing: standingOf(comparison),
+    sections: [
+      ['Overview', sideBySideSection(sideBySideRows(built), conditionText(built))],
+      ['Topologies', html`${built.map((each) => writtenSection(each, scenarios.get(each.name)))}`],
+      ['Assumptions', assumptionSection(assumptionRows(comparison.assumed))],
+      ['Warnings', warningSection(warnings)],
+    ],
+    warnings: warnings.length,
+  };
+}
+
+function inLines(lines: readonly Markup[]): Markup {
+  return html`${lines.map((line, i) => (i > 0 ? html`<br>${line}` : line))}`;
+}
+
+function designContents(comparison: Comparison, scenarios: Scenarios): Contents {
   const { designs } = comparison;
+  const beside = besideOf(comparison, MOST_BESIDE);
+  const file = beside?.file;
   const warnings = otherWarnings(comparison).map(withoutFlags).filter(Boolean);
   const best = findReviewed(comparison);
   const scenario = best && scenarios.get(best.name);
@@ -89,14 +140,13 @@ export function renderComparisonHtml(
   const hasPassed = designs.some(
     ({ status, checks }) => status === 'meets' && !checks.some(isSetAside),
   );
-  return renderDocument({
-    title: 'Postgres design review',
-    date: date?.toISOString().slice(0, 10),
+  return {
     facts: questionText(comparison),
-    answer: prose(answerText(comparison)),
+    answer: inLines([fileVerdict(comparison), answerText(comparison)].filter(Boolean).map(prose)),
     caveat: withoutFlags(caveats.join(' ')),
     standing: hasPassed ? 'held' : isOpen ? 'inconclusive' : 'failed',
     sections: [
+      ['Overview', beside && sideBySideSection(beside.rows, beside.legend)],
       ['Requirements', requirementSection(comparison)],
       ['Protection', ladderSection(comparison)],
       ['Purchase', specificationSection(bought)],
@@ -109,15 +159,18 @@ export function renderComparisonHtml(
       ['Growth', growthSection(comparison)],
       ['Alternatives', alternativeSection(comparison)],
       ['Purchase', bought ? null : specificationSection(own[0])],
+      ['File', file ? fileSection(file, scenarios) : null],
       ['Assumptions', assumedSection(comparison)],
       ['Warnings', warningSection(warnings)],
       ['Appendix', best ? appendixSection(comparison, scenarios) : null],
     ],
     warnings: warnings.length,
-    command,
-    version,
-    style: TOPOLOGY_CSS + CHARTS_CSS + OVERVIEW_CSS + PAGE_CSS,
-  });
+  };
+}
+
+function fileSection(file: BuiltTopology, scenarios: Scenarios): Markup {
+  return html`${writtenSection(file, scenarios.get(file.name))}
+<p class="why">${withCodeSpans(conditionText([file]))}</p>`;
 }
 
 /** Shows the leading designs, or the nearest if all are rejected. A folded table has them all. */
@@ -165,10 +218,7 @@ function flagSection(comparison: DesignComparison): Markup {
 <p>${weight} If a person’s response time differs, ${withCodeSpans(RESPONSE_FLAG)}.</p>`;
 }
 
-function appendixSection(
-  comparison: DesignComparison,
-  scenarios: ReadonlyMap<string, Scenario>,
-): Markup {
+function appendixSection(comparison: DesignComparison, scenarios: Scenarios): Markup {
   const built = comparison.designs.filter(isBuilt);
   const parts = [...new Set([...leadersOf(comparison), ...built])].map((each) => ({
     label: each.name,
@@ -217,14 +267,6 @@ function topologyMarkup(
   return html`<p><b>${name}</b>: ${summary}. It has ${hardwareText(figures)}${volume}.
 The busiest resource is ${busiest ?? 'none'}. ${year}</p>
 ${diagram ? scrolling(topologySvg({ ...diagram, zoneNoun })) : null}`;
-}
-
-function billMarkup({ status, figures: { bill, monthly } }: BuiltDesign): Markup {
-  const terms = [...new Set(bill.flatMap(({ tariff }) => tariff ?? []))];
-  const items = mergeItems(bill).sort((a, b) => (b.monthly ?? 0) - (a.monthly ?? 0));
-  return html`${table(billTable(items, monthly))}
-${status === 'estimated' ? html`<p class="why">${NOT_RUN}</p>` : null}
-${terms.length > 0 ? html`<p>The prices are those of ${terms.join(' and ')}.</p>` : null}`;
 }
 
 function designMarkup(

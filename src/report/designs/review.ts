@@ -252,20 +252,27 @@ export function briefReviewNote(
   { requiredSurvival, fasterRestore }: DesignComparison,
   hasResponse: boolean,
 ): string {
-  const { review, isResponseGiven } = figures;
+  const { review } = figures;
   const restsOnRate = (row: DesignReviewRow) =>
     findMisses(row, requiredSurvival).includes('rto') ||
     2 * (row.assumedRate?.seconds ?? 0) > worstSeconds(row, 'rto');
-  const response = `A person is assumed to respond in ${formatResponse(figures)}`;
   const notes = [
-    hasResponse && !isResponseGiven && `${response} (\`drill.response\`).`,
+    hasResponse && responseNote(figures),
     !fasterRestore && restoreRateNote(review.filter(restsOnRate)),
     review.some(({ needsSpare }) => needsSpare) && SPARE_NOTE,
   ];
   return notes.filter(Boolean).join(' ');
 }
 
-export function formatResponse({ responseTime }: Pick<DesignFigures, 'responseTime'>): string {
+type Responding = Pick<DesignFigures, 'responseTime' | 'isResponseGiven'>;
+
+/** States the assumed time until a person responds; empty if the user has given it. */
+export function responseNote(figures: Responding): string {
+  if (figures.isResponseGiven) return '';
+  return `A person is assumed to respond in ${formatResponse(figures)} (\`drill.response\`).`;
+}
+
+export function formatResponse({ responseTime }: Responding): string {
   const [least, worst] = [responseTime.least, responseTime.worst].map(downtimeText);
   // A unit that both ends share is written once.
   return least === worst ? worst! : `${least} to ${worst}`.replace(/ (\w+)(?= to .* \1$)/, '');

@@ -2,11 +2,14 @@
 
 import type { DesignComparison } from '../../studies/designs/result.ts';
 import { type BuiltDesign, isBuilt } from '../../studies/designs/winners.ts';
+import type { BuiltTopology } from '../../studies/review/result.ts';
 import { withCodeSpans } from '../html/code-spans.ts';
 import { html, type Markup } from '../html/markup.ts';
 import { table } from '../html/tables-and-tabs.ts';
 import { prose } from '../html/without-flags.ts';
+import { billTable } from '../sizing-figures.ts';
 import { aftermathText, sourcesText } from './aftermath.ts';
+import { mergeItems } from './bill-parts.ts';
 import { markedName } from './cells.ts';
 import { choiceText, marginText, optionRows, withShownOptions } from './choice.ts';
 import { featuredOf } from './featured.ts';
@@ -23,8 +26,23 @@ import {
   yearRows,
 } from './table.ts';
 
-export function aligned(rows: Rows): Markup {
-  return table(rows, { text: wordColumns(rows), kind: 'of-designs' });
+const NOT_RUN = 'This design was not run, so its hardware and its bill are estimates.';
+
+/** Renders a table, and highlights the cells that mark a miss. `text` has the columns of words. */
+export function aligned(rows: Rows, text = wordColumns(rows)): Markup {
+  const cells = rows.map((row) =>
+    row.map((cell) => (cell.includes('✗') ? html`<b class="bad">${cell}</b>` : cell)),
+  );
+  return table(cells, { text, kind: 'of-designs' });
+}
+
+export function billMarkup({ status, figures }: BuiltDesign | BuiltTopology): Markup {
+  const { bill, monthly } = figures;
+  const terms = [...new Set(bill.flatMap(({ tariff }) => tariff ?? []))];
+  const items = mergeItems(bill).sort((a, b) => (b.monthly ?? 0) - (a.monthly ?? 0));
+  return html`${table(billTable(items, monthly))}
+${status === 'estimated' ? html`<p class="why">${NOT_RUN}</p>` : null}
+${terms.length > 0 ? html`<p>The prices are those of ${terms.join(' and ')}.</p>` : null}`;
 }
 
 /** Renders rows that begin with the name of a design, and marks those that the advice names. */
@@ -46,11 +64,8 @@ export function reviewSection(
 ): Markup | null {
   if (!design || design.figures.review.length === 0) return null;
   const rows = reviewRows(design, requiredSurvival);
-  const marked = rows.map((row) =>
-    row.map((cell) => (cell.includes('✗') ? html`<b class="bad">${cell}</b>` : cell)),
-  );
   return html`<h2>${reviewTitle(design)}</h2>
-${table(marked, { text: [...rows[0]!.keys()], kind: 'of-designs' })}
+${aligned(rows, [...rows[0]!.keys()])}
 <p class="why">${survivalText(design, requiredSurvival)}
 ${aftermathText(design, true)}
 ${prose(reviewNote(design, remedy))}

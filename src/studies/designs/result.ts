@@ -11,7 +11,6 @@ import type { Availability } from '../failover/availability.ts';
 import type { DrilledFailure } from '../failover/result.ts';
 import type {
   DesignReviewRow,
-  Latency,
   MachineFigures,
   RequiredSurvival,
   TopologyFigures,
@@ -400,8 +399,6 @@ export interface DesignFigures extends TopologyFigures, MachineFigures {
   readonly hitRatio: number;
   /** At the mean load; null if the data does not grow, or the storage grows with it. */
   readonly daysUntilFull: number | null;
-  /** The latency of all transactions, if an import only guessed which of them write. */
-  readonly unsplitLatency?: Latency | null;
   /** The mean wait of a commit for its flush and its standbys; null if nothing writes. */
   readonly commitLatency: number | null;
   /**

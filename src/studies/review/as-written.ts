@@ -6,6 +6,7 @@ import { cloudOf } from '../../hardware/presets/clouds.ts';
 import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { assumedFields, assumptionsOf } from '../../run/assumptions.ts';
 import { isOwnSite } from '../../run/billing/own-sites.ts';
+import { hasGuessedSplit } from '../../run/judge/guessed-grouping.ts';
 import { matchField } from '../../run/match-warnings.ts';
 import { valueOfKey } from '../../scenario/assumptions/stored.ts';
 import { listed } from '../../scenario/problem.ts';
@@ -101,6 +102,7 @@ export async function reviewAsWritten(
       diskUtilization: Math.max(...machines.map((each) => each.diskUtilization)),
       readLatency: latencyOf(runs.loaded, 'read'),
       writeLatency: latencyOf(runs.loaded, 'write'),
+      ...(hasGuessedSplit(scenario) && { unsplitLatency: latencyOf(runs.loaded, 'all') }),
       ...found.recovery,
       responseTime: secondsOf(responseOf(scenario)),
       ...(isResponseGiven && { isResponseGiven }),

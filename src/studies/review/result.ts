@@ -110,6 +110,8 @@ export interface TopologyFigures {
   readonly diskUtilization: number;
   readonly readLatency: Latency | null;
   readonly writeLatency: Latency | null;
+  /** The latency of all transactions, if an import only guessed which of them write. */
+  readonly unsplitLatency?: Latency | null;
   /** The time until a person responds to a failure. */
   readonly responseTime: Range;
   /** Set if the user has given that time. */

@@ -20,14 +20,17 @@ import {
 import { comparisonRows, yearNote, yearRows } from '../table.ts';
 import { WEIGHT_FLAGS, weightRows, weightText } from '../weights.ts';
 import { legendText } from '../wording.ts';
+import { type Beside, type Comparison, fileVerdict } from '../written/beside.ts';
 import { fitted } from './text-table.ts';
 
 export type Block = readonly string[];
 
 /** `guesses` ends the answer's paragraph, because all its figures rest on them. */
-export function answerBlock(comparison: DesignComparison, style: Style, guesses = ''): Block {
+export function answerBlock(comparison: Comparison, style: Style, guesses = ''): Block {
   const [opening = '', ...rest] = answerSentences(comparison);
+  const ofFile = paragraphs([fileVerdict(comparison)], style, 0);
   return [
+    ...(ofFile.length > 0 ? [...ofFile, ''] : []),
     ...answerLines(opening, style),
     ...paragraphs([[...rest, guesses].join(' ').trim()], style, 0),
     ...paragraphs(cautionLines(comparison), style).map(style.doubtful),
@@ -35,10 +38,21 @@ export function answerBlock(comparison: DesignComparison, style: Style, guesses 
   ];
 }
 
-export function ladderBlock(comparison: DesignComparison, style: Style): Block {
+/** A terminal has room for this many designs beside a file's own topology. */
+export const MOST_BESIDE = 3;
+
+export function besideBlock(beside: Beside | null, comparison: Comparison, style: Style): Block {
+  if (beside === null) return [];
+  const lines = [...fitted(beside.rows, style), ...indented(beside.legend, style).map(style.faint)];
+  return titled(questionText(comparison, beside.designs), lines, style);
+}
+
+export function ladderBlock(comparison: Comparison, style: Style): Block {
   const legend = indented(ladderLegend(comparison, 'marked *'), style).map(style.faint);
   const lines = [...fitted(ladderRows(comparison), style), ...legend];
-  return titled(questionText(comparison), lines, style);
+  // The table of the file's own topology has stated the question.
+  const title = comparison.asWritten?.figures ? 'The cheapest designs' : questionText(comparison);
+  return titled(title, lines, style);
 }
 
 /** With `table`, only what the table cannot be read without stands below it. */
@@ -60,7 +74,7 @@ export function reviewBlock(
     ? [reviewNote(design, RESPONSE_FLAG), sourcesText(design)]
     : [briefReviewNote(design, comparison, !isBare)];
   const lines = [
-    ...rows.map((line) => (line.includes('✗') ? style.bad(line) : line)),
+    ...withMisses(rows, style),
     ...indented(state, style),
     ...notes.flatMap((note) => indented(note, style)).map(style.faint),
   ];
@@ -111,6 +125,10 @@ export function yearBlock(designs: readonly BuiltDesign[], style: Style): Block 
   if (rows.length === 1) return [];
   const note = indented(yearNote(designs), style).map(style.faint);
   return titled('Downtime in a year', [...fitted(rows, style), ...note], style);
+}
+
+export function withMisses(lines: Block, style: Style): Block {
+  return lines.map((line) => (line.includes('✗') ? style.bad(line) : line));
 }
 
 export function titled(title: string, lines: Block, style: Style): Block {

@@ -1,9 +1,10 @@
 /** Renders the default answer of a comparison of designs, which fits one screen. */
 
-import type { DesignComparison } from '../../../studies/designs/result.ts';
+import type { Warning } from '../../../measure/warnings.ts';
 import { warningsOf } from '../../../studies/designs/study/warnings.ts';
+import { warningsByName } from '../../../studies/review/warnings.ts';
 import { assumptionLines } from '../../assumptions.ts';
-import { blocksText } from '../../terminal/blocks.ts';
+import { blocksText, SCREEN_LINES } from '../../terminal/blocks.ts';
 import { studyWarningLines } from '../../terminal/study-warnings.ts';
 import { type Style, wrap } from '../../terminal/style.ts';
 import { hasLadder } from '../advice/ladder.ts';
@@ -17,10 +18,13 @@ import { assumedRows, mainGuessesText } from '../question.ts';
 import { findReviewed, requiredLossRows } from '../review.ts';
 import { weightSummary } from '../weights.ts';
 import { reasonLines } from '../wording.ts';
+import { besideOf, type Comparison } from '../written/beside.ts';
 import {
   answerBlock,
   type Block,
+  besideBlock,
   ladderBlock,
+  MOST_BESIDE,
   mainTable,
   paragraphs,
   reviewBlock,
@@ -29,33 +33,44 @@ import { fitted } from './text-table.ts';
 
 /** Two more lines, with a few words, may name the written files. */
 const MOST = { lines: 38, words: 346 };
+/** With a file's own topology, the summary may fill the screen. */
+const MOST_WITH_FILE = { lines: SCREEN_LINES - 2, words: 400 };
 /** A narrow main table loses these columns, in this order. */
 const DISPENSABLE = ['source', 'p99 (ms)', 'CPU', 'hardware', 'lag (ms)', 'commit (ms)'];
 const MORE = '--verbose adds every design, bill and assumption.';
 
 /** Begins with the answer and its harms, and adds the other parts in turn wherever they fit. */
-export function summaryText(comparison: DesignComparison, style: Style): string {
+export function summaryText(comparison: Comparison, style: Style): string {
   const featured = featuredOf(comparison, MOST_ROWS);
   const best = findReviewed(comparison);
   const [own] = listOwnDesigns(comparison);
   const isOpen = hasLadder(comparison);
+  const beside = besideOf(comparison, MOST_BESIDE);
+  const isRepeated = featured.every((each) => beside?.designs.includes(each));
   const reasons = isOpen ? [] : reasonLines({ designs: explainedOf(comparison) }, false);
   const notesOf = (texts: readonly string[]) => paragraphs(texts, style);
   // A caution of the answer repeats a thin margin. An inexact estimate matters for every price.
+  const isUnsaid = ({ code }: Warning) => code !== 'thin-margin' || !comparison.recommendation;
+  const warned = shownInFull(comparison).map(({ name, warningDetails }) => {
+    return { name, warningDetails: warningDetails.filter(isUnsaid) };
+  });
   const warnings = [
-    ...warningsOf(shownInFull(comparison)).filter(({ code }) => code !== 'inexact-estimate'),
+    ...warningsByName(beside ? [beside.file, ...warned] : warned).filter(
+      ({ code }) => code !== 'inexact-estimate',
+    ),
     ...warningsOf(featured).filter(({ code }) => code === 'inexact-estimate'),
-  ].filter(({ code }) => code !== 'thin-margin' || !comparison.recommendation);
+  ];
   const review = best ? reviewBlock(best, comparison, style, 'table') : [];
   const none: Block = [];
   let blocks = {
     answer: answerBlock(comparison, style, mainGuessesText(comparison)),
+    beside: besideBlock(beside, comparison, style),
     purchase: none,
     table: none,
     passedOver: none,
     loss: none,
     reasons: notesOf(reasons).map(style.bad),
-    review: comparison.recommendation ? review : none,
+    review: comparison.recommendation && !beside ? review : none,
     guesses: notesOf(listDecidingNotes(comparison)),
     assumed: none,
     end: [
@@ -65,13 +80,13 @@ export function summaryText(comparison: DesignComparison, style: Style): string 
   };
   const add = (more: Partial<typeof blocks>): void => {
     const longer = { ...blocks, ...more };
-    if (fits(blocksText(Object.values(longer)))) blocks = longer;
+    if (fits(blocksText(Object.values(longer)), beside ? MOST_WITH_FILE : MOST)) blocks = longer;
   };
   const addNote = (text: string) => add({ guesses: [...blocks.guesses, ...notesOf([text])] });
 
   const table = isOpen
     ? ladderBlock(comparison, style)
-    : mainTable(comparison, featured, style, DISPENSABLE);
+    : mainTable(comparison, isRepeated ? [] : featured, style, DISPENSABLE);
   if (isOpen || !own || (comparison.isNamed && featured.length > 1)) blocks.table = table;
   // A design that fails is not for sale, but a quote that fails needs its check.
   const bought =
@@ -90,14 +105,15 @@ export function summaryText(comparison: DesignComparison, style: Style): string 
   if (best) add({ review: reviewBlock(best, comparison, style, 'brief') });
   for (const note of listCostNotes(comparison)) addNote(note);
 
-  const ofLoss = isOpen ? null : requiredLossRows(featured, comparison.requiredSurvival);
+  const ofLoss =
+    isOpen || isRepeated ? null : requiredLossRows(featured, comparison.requiredSurvival);
   if (ofLoss) add({ loss: fitted(ofLoss, style) });
   const unstated = assumedRows(comparison, true);
   for (const most of [1, 2, 3]) add({ assumed: assumptionLines(unstated, style, false, most) });
   return blocksText(Object.values(blocks));
 }
 
-function fits(text: string): boolean {
+function fits(text: string, most: typeof MOST): boolean {
   const lines = text.trimEnd().split('\n').length;
-  return lines <= MOST.lines && text.trim().split(/\s+/).length <= MOST.words;
+  return lines <= most.lines && text.trim().split(/\s+/).length <= most.words;
 }

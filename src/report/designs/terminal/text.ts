@@ -1,8 +1,8 @@
-/** Renders a comparison of designs for the terminal. */
+/** Renders a comparison of designs, or of topologies as they are written, for the terminal. */
 
 import { codedWarnings } from '../../../measure/warnings.ts';
-import type { DesignComparison } from '../../../studies/designs/result.ts';
 import { isBuilt } from '../../../studies/designs/winners.ts';
+import type { WrittenComparison } from '../../../studies/review/result.ts';
 import { assumptionLines } from '../../assumptions.ts';
 import { withEscapedControls } from '../../control-characters.ts';
 import { blocksText } from '../../terminal/blocks.ts';
@@ -22,11 +22,14 @@ import { findReviewed } from '../review.ts';
 import { scalingLines } from '../scaling.ts';
 import { loadNotes, loadRows, purchaseRows } from '../table.ts';
 import { noteParagraphs, reasonLines } from '../wording.ts';
+import { besideOf, type Comparison, withFileNotes } from '../written/beside.ts';
 import {
   answerBlock,
   type Block,
+  besideBlock,
   indented,
   ladderBlock,
+  MOST_BESIDE,
   machineBlock,
   mainTable,
   paragraphs,
@@ -36,16 +39,24 @@ import {
   weightBlock,
   yearBlock,
 } from './blocks.ts';
+import { detailBlocks, writtenBlocks } from './reviews.ts';
 import { summaryText } from './summary.ts';
 import { fitted } from './text-table.ts';
 
 /** The answer and one table come first. `isFull` gives the details of every design. */
-export function renderComparison(given: DesignComparison, style: Style, isFull = false): string {
+export function renderComparison(
+  given: Comparison | WrittenComparison,
+  style: Style,
+  isFull = false,
+): string {
   const comparison = withEscapedControls(given);
-  return isFull ? blocksText(fullBlocks(comparison, style)) : summaryText(comparison, style);
+  if ('isAsWritten' in comparison) return blocksText(writtenBlocks(comparison, style, isFull));
+  if (isFull) return blocksText(fullBlocks(withFileNotes(comparison), style));
+  return summaryText(comparison, style);
 }
 
-function fullBlocks(comparison: DesignComparison, style: Style): Block[] {
+function fullBlocks(comparison: Comparison, style: Style): Block[] {
+  const beside = besideOf(comparison, MOST_BESIDE);
   const built = comparison.designs.filter(isBuilt);
   const leaders = shownInFull(comparison);
   // The cautions of those designs stand beside the answer, and the others among the findings.
@@ -72,6 +83,8 @@ function fullBlocks(comparison: DesignComparison, style: Style): Block[] {
   ];
   return [
     answerBlock(comparison, style),
+    besideBlock(beside, comparison, style),
+    ...detailBlocks(beside ? [beside.file] : [], style, true),
     paragraphs([...listDecidingNotes(comparison), ...listCostNotes(comparison)], style),
     hasLadder(comparison) ? ladderBlock(comparison, style) : [],
     ...listOwnDesigns(comparison).map((design) => specificationBlock(design, style)),

@@ -1,6 +1,6 @@
 /** The recovery of topologies as they are written, by lost part. */
 
-import { REVIEWED_LOSSES } from '../../../studies/failover/review-row.ts';
+import { REVIEWED_LOSSES, type ReviewRow } from '../../../studies/failover/review-row.ts';
 import type {
   BuiltTopology,
   PartLoss,
@@ -111,6 +111,19 @@ function worstOf({ downtime }: Pick<PartLoss, 'downtime'>): number {
   return downtime?.worst ?? Infinity;
 }
 
+/** Returns the downtime and the lost data of one loss in each topology; none if none has it. */
+export function harmRows<Row extends ReviewRow>(
+  label: string,
+  rows: readonly (Row | null | undefined)[],
+  formatTime: (row: Row, column: number) => string = formatWorstDowntime,
+): Rows {
+  if (!rows.some(Boolean)) return [];
+  return [
+    [`${label}: downtime`, ...rows.map((row, i) => (row ? formatTime(row, i) : NO_FIGURE))],
+    ['  lost data', ...rows.map((row) => (row ? formatLostData(row) : NO_FIGURE))],
+  ];
+}
+
 /** Returns the rows on recovery of the table that has a column for each topology. */
 export function comparedLosses(all: readonly WrittenFigures[]): Rows {
   const area = all.every(({ ownSites, region }) => ownSites.includes(region)) ? 'site' : 'region';
@@ -118,12 +131,7 @@ export function comparedLosses(all: readonly WrittenFigures[]): Rows {
     const worst = all.map(({ losses }) =>
       losses.filter(isWanted).reduce<PartLoss | null>(worseOf, null),
     );
-    if (worst.every((row) => row === null)) return [];
-    const downtimes = all.map((figures, i) => formatCompared(worst[i] ?? null, figures));
-    return [
-      [`${label}: downtime`, ...downtimes],
-      ['  lost data', ...worst.map((row) => (row ? formatLostData(row) : NO_FIGURE))],
-    ];
+    return harmRows(label, worst, (row, i) => formatCompared(row, all[i]?.clientGroups ?? []));
   };
   const ofPrimary = (loss: PartLoss['loss']) => (row: PartLoss) =>
     row.hasPrimary && row.loss === loss;
@@ -152,8 +160,7 @@ function worseOf(one: PartLoss | null, other: PartLoss): PartLoss {
 }
 
 /** Formats a downtime, with its groups if it spares others. */
-function formatCompared(row: PartLoss | null, { clientGroups }: WrittenFigures): string {
-  if (row === null) return NO_FIGURE;
+function formatCompared(row: PartLoss, clientGroups: WrittenFigures['clientGroups']): string {
   const groups = [...new Set(listLongest(row))];
   const isOfSome = groups.length > 0 && groups.length < clientGroups.length;
   return formatWorstDowntime(row) + (isOfSome ? ` (${groups.join(', ')})` : '');

@@ -1,34 +1,43 @@
 /** The tables of a review of topologies as they are written. The first row is the header. */
 
 import { formatNumber, formatPercent, formatSeconds, significant } from '../../../kernel/format.ts';
+import type { BuiltDesign } from '../../../studies/designs/winners.ts';
 import type {
   BuiltTopology,
   GroupFigures,
   Latency,
-  WrittenComparison,
+  ReviewedTopology,
   WrittenFigures,
 } from '../../../studies/review/result.ts';
 import type { Judgement } from '../../../studies/verdicts/judge.ts';
-import { dollars, NO_FIGURE } from '../cells.ts';
+import { dollars, markedName, NO_FIGURE } from '../cells.ts';
 import type { Rows } from '../table.ts';
 import { comparedLosses } from './recovery.ts';
 
-const MARKS = { meets: '', misses: ' ✗', overloaded: ' ✗', undecided: ' ?', unavailable: '' };
-
-export function listBuilt({ designs }: WrittenComparison): BuiltTopology[] {
-  return designs.filter((each): each is BuiltTopology => each.figures !== null);
+export function listBuilt(all: readonly ReviewedTopology[]): BuiltTopology[] {
+  return all.filter((each): each is BuiltTopology => each.figures !== null);
 }
 
-/** Returns a column for each topology, so that all stand beside the first. */
+/** Returns the head of a table with a column for each topology, in which all face the first. */
+export function priceRows(all: readonly (BuiltTopology | BuiltDesign)[]): Rows {
+  const prices = all.map(({ figures }) => figures.monthly);
+  const [first = null, ...others] = prices;
+  const differences = others.map((monthly) => formatDifference(monthly, first));
+  return [
+    ['', ...all.map(markedName)],
+    ['monthly cost', ...prices.map(dollars)],
+    ...(others.length > 0 && first !== null ? [['  against the first', '', ...differences]] : []),
+    ['servers', ...all.map(({ figures }) => String(figures.servers))],
+    ['highest CPU utilization', ...all.map(({ figures }) => formatPercent(figures.cpuUtilization))],
+  ];
+}
+
+/** Returns a column for each reviewed topology, with each client group and each lost part. */
 export function sideBySideRows(all: readonly BuiltTopology[]): Rows {
   const rowOf = (label: string, cell: (figures: WrittenFigures) => string) => [
     label,
     ...all.map(({ figures }) => cell(figures)),
   ];
-  const reference = all[0]?.figures;
-  const difference = rowOf('  against the first', (figures) =>
-    figures === reference ? '' : formatDifference(figures.monthly, reference?.monthly ?? null),
-  );
   const groups = new Set(all.flatMap(({ figures }) => figures.clientGroups.map(nameOf)));
   const latencies = [...groups].flatMap((name) => {
     const groupIn = ({ clientGroups }: WrittenFigures) =>
@@ -41,15 +50,7 @@ export function sideBySideRows(all: readonly BuiltTopology[]): Rows {
       ),
     ];
   });
-  return [
-    ['', ...all.map(({ name, status }) => name + MARKS[status])],
-    rowOf('monthly cost', ({ monthly }) => dollars(monthly)),
-    ...(all.length > 1 && reference?.monthly !== null ? [difference] : []),
-    rowOf('servers', ({ servers }) => String(servers)),
-    rowOf('highest CPU utilization', ({ cpuUtilization }) => formatPercent(cpuUtilization)),
-    ...latencies,
-    ...comparedLosses(all.map(({ figures }) => figures)),
-  ];
+  return [...priceRows(all), ...latencies, ...comparedLosses(all.map(({ figures }) => figures))];
 }
 
 function nameOf({ name }: GroupFigures): string {
@@ -70,7 +71,10 @@ export function listKinds(group: GroupFigures | undefined): ('read' | 'write')[]
   return group?.read && group.write ? ['read', 'write'] : [];
 }
 
-function formatLatency(latency: Latency | null | undefined, percentile: keyof Latency): string {
+export function formatLatency(
+  latency: Latency | null | undefined,
+  percentile: keyof Latency,
+): string {
   return latency ? formatSeconds(latency[percentile]) : NO_FIGURE;
 }
 

@@ -15,8 +15,8 @@ import { FEWEST_SAMPLES } from '../../../studies/review/windows.ts';
 import { listed } from '../../drill/wording.ts';
 import { matchNotes } from '../../match.ts';
 import { availabilityRange, dollars, SPARE_NOTE } from '../cells.ts';
-import { formatResponse, restoreRateNote } from '../review.ts';
-import { listBuilt, listKinds, markCheck } from './tables.ts';
+import { responseNote, restoreRateNote } from '../review.ts';
+import { listKinds, markCheck } from './tables.ts';
 
 const OWN_BILL =
   'On your own machines, the bill leaves out traffic, the small hosts of the DCS and of ' +
@@ -24,13 +24,15 @@ const OWN_BILL =
 const OWN_RESTORE = 'A restore in your own site waits `backup.provisioning` for a spare machine.';
 const PARTITIONS = 'The table has no network partitions; `pgherd drill` tries them.';
 const LONGER_RUN = 'use `pgherd run` with a long `duration`';
+const SCREENED = 'is undecided, since it had only a short run';
 const ASSUMED_LAG = "A promoted standby's lag is assumed (`drill.lag`).";
 
-/** Returns the verdict and the price of each topology. */
-export function answerSentences({ designs }: WrittenComparison): string[] {
-  return designs.map((each) => {
+/** Returns the verdict and the price of each topology. `isScreened` means only short runs. */
+export function verdictSentences(all: readonly ReviewedTopology[], isScreened = false): string[] {
+  return all.map((each) => {
     const name = quotedName(each.name);
-    if (each.figures === null) return `${name} cannot be built: ${each.reason}.`;
+    if (each.figures === null)
+      return `${name} cannot be ${each.kind === 'design' ? 'built' : 'reviewed'}: ${each.reason}.`;
     const { monthly, missingPrices, openHardware } = each.figures;
     const price =
       monthly === null
@@ -38,7 +40,8 @@ export function answerSentences({ designs }: WrittenComparison): string[] {
         : `It costs ${dollars(monthly)} a month.`;
     const machine = openHardware ? ` ${describeChoice(openHardware)}` : '';
     const cut = describeCut(each.figures.siteCut);
-    return `${name} ${describeVerdict(each)}.${cut} ${price}${machine}`;
+    const verdict = isScreened && each.status === 'undecided' ? SCREENED : describeVerdict(each);
+    return `${name} ${verdict}.${cut} ${price}${machine}`;
   });
 }
 
@@ -114,25 +117,22 @@ function noteFewSamples(subject: string, samples = 0): string[] {
 }
 
 /** Returns the conditions of the figures, each once. */
-export function conditionSentences(comparison: WrittenComparison): string[] {
-  const all = listBuilt(comparison).flatMap(({ figures }) => {
-    const { review, cloud, ownSites, region, otherRegions, isResponseGiven } = figures;
-    const response = `A person is assumed to respond in ${formatResponse(figures)}`;
+export function conditionText(built: readonly BuiltTopology[]): string {
+  const all = built.flatMap(({ figures }) => {
+    const { review, cloud, ownSites, region, otherRegions } = figures;
     const isRestored = ownSites.includes(region) && review.some((row) => row.method === 'restore');
     return [
       review.length > 0 && 'Recovery times are the worst case, and the lost part never returns.',
       review.length > 0 && otherRegions.length > 0 && PARTITIONS,
-      review.some(({ needsPerson }) => needsPerson) &&
-        !isResponseGiven &&
-        `${response} (\`drill.response\`).`,
+      review.some(({ needsPerson }) => needsPerson) && responseNote(figures),
       review.some(
         ({ loss, method, basis }) =>
           loss !== 'mistake' && method === 'promotion' && basis.lostSeconds === 'assumed',
       ) && ASSUMED_LAG,
-      restoreRateNote(review) || false,
+      restoreRateNote(review),
       review.some(({ needsSpare }) => needsSpare) ? SPARE_NOTE : isRestored && OWN_RESTORE,
       cloud === 'own' && OWN_BILL,
     ];
   });
-  return [...new Set(all.filter((each) => typeof each === 'string'))];
+  return [...new Set(all.filter(Boolean))].join(' ');
 }

@@ -1,0 +1,103 @@
+/** Sets the designs of a comparison beside the topology of the file that gave their workload. */
+
+import { formatNumber, significant } from '../../../kernel/format.ts';
+import { quotedName } from '../../../measure/names.ts';
+import { assumedFields } from '../../../run/assumptions.ts';
+import type { DesignComparison } from '../../../studies/designs/result.ts';
+import { type BuiltDesign, findRow, isBuilt, leadersOf } from '../../../studies/designs/winners.ts';
+import type { ReviewedLoss } from '../../../studies/failover/review-row.ts';
+import type { BuiltTopology, ReviewedTopology } from '../../../studies/review/result.ts';
+import { warningsByName } from '../../../studies/review/warnings.ts';
+import { NO_FIGURE, SPARE_NOTE, sourceText } from '../cells.ts';
+import { featuredOf } from '../featured.ts';
+import type { Rows } from '../table.ts';
+import { harmRows } from './recovery.ts';
+import { formatLatency, listBuilt, priceRows } from './tables.ts';
+import { verdictSentences } from './wording.ts';
+
+export interface Comparison extends DesignComparison {
+  /** The review of the file's own topology; absent without a file, or with only a workload. */
+  readonly asWritten?: ReviewedTopology;
+}
+
+/** The table whose first column is the file's own topology. */
+export interface Beside {
+  readonly file: BuiltTopology;
+  readonly designs: readonly BuiltDesign[];
+  readonly rows: Rows;
+  readonly legend: string;
+}
+
+/** Loads count as the same if they differ by less than this share. */
+const SAME_LOAD = 0.05;
+
+/** Returns the verdict on the file's own topology; empty without one. */
+export function fileVerdict({ asWritten, isEstimate }: Comparison): string {
+  return asWritten ? `As written, ${verdictSentences([asWritten], isEstimate).join(' ')}` : '';
+}
+
+/** Adds the assumptions and the warnings of the file's own topology to those of the designs. */
+export function withFileNotes(comparison: Comparison): Comparison {
+  const { asWritten, assumed, designs } = comparison;
+  if (!asWritten?.figures) return comparison;
+  const others = asWritten.assumed.filter(
+    ({ code, key }) => !assumed.some((each) => each.code === code && each.key === key),
+  );
+  const warnings = warningsByName([asWritten, ...designs.filter(isBuilt)]);
+  return { ...comparison, ...assumedFields([...assumed, ...others], warnings) };
+}
+
+/** Returns the table with at most `most` designs; null if the file has no figures. */
+export function besideOf(comparison: Comparison, most: number): Beside | null {
+  const [file] = listBuilt(comparison.asWritten ? [comparison.asWritten] : []);
+  if (!file) return null;
+  const featured = featuredOf(comparison, most);
+  const leaders = featured.length > most ? leadersOf(comparison) : [];
+  const designs = [...new Set([...leaders, ...featured])].slice(0, most);
+  const all = [file, ...designs];
+  const figures = all.map((each) => each.figures);
+  const { machines, question, ownSites, region, losses } = file.figures;
+
+  const primary = machines.find(({ standbyOf }) => standbyOf === null);
+  const [head = [], ...prices] = priceRows(all);
+  const sources = all.map(({ status }) => sourceText(status === 'estimated'));
+  const loads = [question.load, ...designs.map(() => comparison.load)];
+  const differs = Math.abs(question.load - comparison.load) > SAME_LOAD * comparison.load;
+  const latencyRows = (label: string, key: `${'read' | 'write' | 'unsplit'}Latency`): Rows =>
+    figures.some((each) => each[key])
+      ? [[label, ...figures.map((each) => formatLatency(each[key], 'p99'))]]
+      : [];
+  const unsplit = latencyRows('p99 latency', 'unsplitLatency');
+  const lossRows = (label: string, loss: ReviewedLoss, ofFile = loss): Rows =>
+    harmRows(
+      label,
+      figures.map((each, i) => findRow(each, i === 0 ? ofFile : loss)),
+    );
+  const hasSites = ownSites.includes(region);
+  const isSiteRegion = losses.some(({ loss, site }) => loss === 'region' && site === region);
+  const rows = [
+    head,
+    ...(new Set(sources).size > 1 ? [['source', ...sources]] : []),
+    ...prices,
+    ['machine', primary?.machine ?? NO_FIGURE, ...designs.map((each) => each.figures.machine)],
+    ...(differs
+      ? [['load', ...loads.map((each) => `${formatNumber(significant(each, 3))}/s`)]]
+      : []),
+    ...(unsplit.length > 0
+      ? unsplit
+      : [
+          ...latencyRows('p99 of reads', 'readLatency'),
+          ...latencyRows('p99 of writes', 'writeLatency'),
+        ]),
+    ...lossRows('host lost', 'host'),
+    ...lossRows(hasSites ? 'site lost' : 'zone lost', 'zone', isSiteRegion ? 'region' : 'zone'),
+    ...lossRows('region lost', 'region'),
+  ];
+  const notes = [
+    'Downtime and lost data are the worst case, and the lost part never returns.',
+    isSiteRegion && `The sites of ${quotedName(file.name)} are regions, and a design’s are zones.`,
+    file.figures.review.length === 0 && `No failure of ${quotedName(file.name)} was run.`,
+    figures.some(({ review }) => review.some(({ needsSpare }) => needsSpare)) && SPARE_NOTE,
+  ];
+  return { file, designs, rows, legend: notes.filter(Boolean).join(' ') };
+}
