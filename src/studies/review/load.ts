@@ -35,7 +35,7 @@ import type { KnownWorkload, ReviewOptions } from './options.ts';
 import type { Review, Saturation } from './result.ts';
 import { measureBaseline, placed, stopRuleOf } from './screen.ts';
 import { atWorst, loadsAt, type PeakRuns, runPeak } from './windows.ts';
-import { cyclesAfter, limitsLeftOpen, understatesTail } from './write-back.ts';
+import { cyclesAfter, lacksWriteBack, limitsLeftOpen, understatesTail } from './write-back.ts';
 
 export interface LoadRuns extends Pick<Review, 'depth' | 'overload' | 'saturations' | 'close'> {
   /** The baseline at the file's own time of day. */
@@ -116,7 +116,8 @@ export async function confirmLoad(
   );
   const peaks = first.map((each, i) => ({ ...each, window: windows[i] ?? each.window }));
 
-  const needsCycle = (window: Sample) => cycle || understatesTail(window);
+  const isTooShort = options.sparesCycles ? lacksWriteBack : understatesTail;
+  const needsCycle = (window: Sample) => cycle || isTooShort(window);
   const stop = stopRuleOf(options);
   const cycles = await typical(await cyclesAfter(windows, simulator, seed, needsCycle, stop));
   const judgeIn = (samples: readonly Sample[]) =>
@@ -128,9 +129,11 @@ export async function confirmLoad(
   const others = windows.filter((each) => !needsCycle(each));
   const forLimits = await typical(await cyclesAfter(others, simulator, seed, isInDoubt, stop));
 
+  // The caller's mean load may not be the file's, whose bill would then be wrong.
   const isShort =
-    costOfWhole(baseline).count <= SHORT_FILE.transactions ||
-    toSeconds(run.scenario.duration) <= SHORT_FILE.seconds;
+    !known?.mean &&
+    (costOfWhole(baseline).count <= SHORT_FILE.transactions ||
+      toSeconds(run.scenario.duration) <= SHORT_FILE.seconds);
   const [whole = null] = await typical(await samplesOf(simulator, stated ? [stated] : [], seed));
   const warm = await conduct(
     simulator,

@@ -21,6 +21,8 @@ export interface ReviewOptions {
   readonly stopsEarly?: boolean;
   /** Makes a confirmation run a checkpoint cycle at every peak, and require that it keeps up. */
   readonly cycle?: boolean;
+  /** Runs a cycle only for a limit, so that other latencies may lack the stalls of write-back. */
+  readonly sparesCycles?: boolean;
   /**
    * Makes a confirmation run the scenario's whole duration from its own start, for its totals, its
    * limits, its invariants and its bill.

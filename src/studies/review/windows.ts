@@ -71,7 +71,7 @@ export async function runPeak(
   const runFor = async (run: Run, seconds: number) => {
     const shortcuts = [timedWindow(run, seconds, Infinity, peak.length.tps)];
     const window = await prepareOrThrow(simulator, { run, shortcuts });
-    const changes = longerWarmup(window, settling);
+    const changes = longerWarmup(window, Math.max(settling, toSeconds(peak.run.scenario.warmup)));
     return conductOne(simulator, { run: window, changes, seed: baseline.seed });
   };
 
