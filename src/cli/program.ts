@@ -280,7 +280,7 @@ function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => vo
       'A design is a ready-made topology, such as aurora or patroni. Given a load or --designs, ' +
         'pgherd estimates the hardware, cost and downtime of each design, confirms the leading ' +
         'ones by a run, and recommends one. The load is that of a typical application, or of one ' +
-        'scenario file, whose own topology then stands beside the designs. Given only several ' +
+        'scenario file, whose own topology then stands beside the designs. Given only scenario ' +
         'files, pgherd runs each with the same random seeds, and marks the differences from the ' +
         'first one that are statistically significant. With --as-written or a requirement such ' +
         'as --survive, it reviews the topology of each file instead.',
@@ -313,7 +313,7 @@ function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => vo
       const { asksForDesigns, designsAsFiles, misuseOf } = await import('./compare/misuse.ts');
       const misuse = designsAsFiles(files, compare, io) ?? misuseOf(files, options);
       if (misuse !== null) return finish(refuse([`pgherd: ${misuse}`], io));
-      const command = asksForDesigns(files, options)
+      const command = asksForDesigns(options)
         ? (await import('./compare/designs.ts')).designsCommand
         : (await import('./compare/scenarios.ts')).compareCommand;
       finish(await command(files, options, io));

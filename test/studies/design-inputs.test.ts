@@ -197,7 +197,8 @@ test('a scenario takes the inputs that do not describe a workload', async () => 
 });
 
 test.each([
-  [['a.yaml'], { bill: true }, true],
+  [['a.yaml'], { bill: true }, false],
+  [['a.yaml'], { survive: 'zone' }, true],
   [['a.yaml'], { seeds: 2 }, false],
   [['a.yaml', 'b.yaml'], { bill: true, set: ['seed=2'] }, false],
   [['a.yaml', 'b.yaml'], { survive: 'zone' }, true],
@@ -206,7 +207,7 @@ test.each([
   [['a.yaml', 'b.yaml'], { designs: ['rds'] }, true],
 ])('%j with %j compares topologies: %s', (files, given, expected) => {
   const options = { backups: true, ...given };
-  expect([asksForDesigns(files, options), misuseOf(files, options)]).toEqual([expected, null]);
+  expect([asksForDesigns(options), misuseOf(files, options)]).toEqual([expected, null]);
 });
 
 test('a tiny application is rounded up, with a note', () => {

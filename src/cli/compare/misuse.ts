@@ -68,28 +68,22 @@ function isGivenIn(options: DesignsOptions): (key: string) => boolean {
   return (key) => key in options && (key !== 'backups' || !options.backups);
 }
 
-/** Returns the first option that only a comparison of runs has. */
-function findRunOption(options: DesignsOptions): string | undefined {
-  const known: readonly string[] = [...OWN_OPTIONS, ...SHARED_OPTIONS, ...OF_FILES];
-  return Object.keys(options).find((key) => !known.includes(key));
-}
-
 /** Whether the command compares topologies, and not the runs of scenarios. */
-export function asksForDesigns(files: readonly string[], options: DesignsOptions): boolean {
-  const keys = [...OWN_OPTIONS, 'designs', 'asWritten', 'variant'];
-  return keys.some(isGivenIn(options)) || (files.length === 1 && !findRunOption(options));
+export function asksForDesigns(options: DesignsOptions): boolean {
+  return [...OWN_OPTIONS, 'designs', 'asWritten', 'variant'].some(isGivenIn(options));
 }
 
 /** Returns what is wrong with the combination of files and options of `compare`, or null. */
 export function misuseOf(files: readonly string[], options: DesignsOptions): string | null {
-  if (!asksForDesigns(files, options))
+  if (!asksForDesigns(options))
     return files.length > 0 ? null : `compare needs scenario files or a load: \`${EXAMPLE}\``;
   if (options.asWritten || files.length > 1) return misuseAsWritten(files, options);
   if (options.variant)
     return '--variant needs --as-written; `pgherd run --seeds 5` also compares variants';
   if (options.estimate && options.save !== undefined)
     return '--save writes the designs that have run; leave out --estimate';
-  const other = findRunOption(options);
+  const known: readonly string[] = [...OWN_OPTIONS, ...SHARED_OPTIONS, ...OF_FILES];
+  const other = Object.keys(options).find((key) => !known.includes(key));
   if (other !== undefined)
     return `${flagOf(other)} does not work with designs; --save them and run those files`;
   const described = OF_THE_APPLICATION.find(isGivenIn(options));
