@@ -129,9 +129,9 @@ export async function confirmLoad(
   const others = windows.filter((each) => !needsCycle(each));
   const forLimits = await typical(await cyclesAfter(others, simulator, seed, isInDoubt, stop));
 
-  // The caller's mean load may not be the file's, whose bill would then be wrong.
+  // A caller that knows the mean load has chosen the run to bill.
   const isShort =
-    !known?.mean &&
+    known?.mean === undefined &&
     (costOfWhole(baseline).count <= SHORT_FILE.transactions ||
       toSeconds(run.scenario.duration) <= SHORT_FILE.seconds);
   const [whole = null] = await typical(await samplesOf(simulator, stated ? [stated] : [], seed));
