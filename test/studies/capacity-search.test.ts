@@ -1,10 +1,11 @@
 /** The logic of `capacity`, on a queue whose latency is 10 ms / (1 - load / 100) + 2 ms. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { warningFields } from '../../src/measure/warnings.ts';
 import { steadyStartWarnings } from '../../src/run/steady-warnings.ts';
 import { findCapacity } from '../../src/studies/capacity/capacity.ts';
 import { nextFactors } from '../../src/studies/capacity/next-loads.ts';
 import { judgeTrial, limitingResults } from '../../src/studies/capacity/probe.ts';
+import { hasScheduledEvents } from '../../src/studies/shortcuts/held-peak.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 
 /** Returns the load at which the latency, multiplied by `factor`, reaches 52 ms. */
@@ -118,6 +119,21 @@ test('the steady runs of all seeds share their pilots', async () => {
   expect(runs.filter((each) => !isSteady(each) && each.pilotSeed !== undefined)).toEqual([]);
 });
 
+test('a capacity is found if two peaks fail at the load of today', async () => {
+  const run = loaded(`
+duration: 60s
+hardware: {db: {cores: 1, price: 100}}
+servers: {pg1: {}}
+workload:
+  clients:
+    app: {count: 8, rate: 200/s, run: select-only, ends: 30s}
+    late: {count: 8, rate: 150/s, run: select-only, starts: 30s}
+slo: [latency.p99 < 52ms]`);
+  const { simulator } = stubSimulator({ demands: { app: 0.01, late: 0.01 } });
+  const { variants } = await findCapacity(simulator, [{ run, seed: 1 }], { confirm: false });
+  expectBracket(variants[0], limitAt(1));
+});
+
 test('no load passes a limit below the service time', async () => {
   const found = await search(10, { slo: 'latency.p99 < 5ms' });
   expect(found).toMatchObject({ outcome: 'none', capacity: null, headroom: null });
@@ -135,6 +151,53 @@ test('the worst of three seeds decides', async () => {
   const found = await search(10, { factor: (_, seed) => (seed === 3 ? 1.5 : 1) });
   expectBracket(found, limitAt(1.5));
   expect(found.confirmation.seeds).toEqual([1, 2, 3]);
+});
+
+describe('a job that starts after the end of the scenario', () => {
+  const withJobs = (jobs) =>
+    loaded(
+      `
+duration: 60s
+hardware: {db: {cores: 1, price: 100}}
+servers: {pg1: {}}
+workload: {clients: {app: {count: 8, rate: 10/s, run: select-only}}}
+slo: [latency.p99 < 52ms]`,
+      jobs.map((at, i) => `workload.clients.job${i}={at: "${at}", run: select-only}`),
+    );
+  const hasJob = ({ scenario }) => hasScheduledEvents(scenario);
+  const isWhole = ({ scenario }) => scenario.duration === 60e9 && scenario.warmup < 1e9;
+  async function capacityOf(run, factor) {
+    const { simulator } = stubSimulator({ demands: { app: 0.01 }, factor });
+    return (await findCapacity(simulator, [{ run, seed: 1 }])).variants[0];
+  }
+
+  test.each([
+    ['in any run', '1h', 3600, hasJob],
+    ['only in the whole scenario', '03:00', 10_800, (run) => hasJob(run) && isWhole(run)],
+  ])('limits the capacity if it does harm %s', async (_, at, second, isHarmful) => {
+    const found = await capacityOf(withJobs([at]), (run) => (isHarmful(run) ? 2 : 1));
+    expectBracket(found, limitAt(2));
+    expect(found.peakAt).toBe(second);
+  });
+
+  test('leaves the limits undecided if there are too many to run', async () => {
+    const found = await capacityOf(withJobs(['1h', '2h', '3h', '4h', '5h']), () => 1);
+    expect(found.checks).toMatchObject([{ result: null, reason: expect.stringMatching('job4') }]);
+  });
+});
+
+test('the capacity is that of the slowest standby that Patroni may make synchronous', async () => {
+  const run = loaded(`
+duration: 60s
+network: {zones: {a: us-east-1, b: us-east-1}}
+hardware: {db: {cores: 1, price: 100}}
+servers: {pg1: {zone: a}, near: {zone: a, standby_of: pg1}, far: {zone: b, standby_of: pg1}}
+patroni: {synchronous_mode: on}
+workload: {clients: {app: {count: 8, rate: 10/s, run: select-only, connect: pg1}}}
+slo: [latency.p99 < 52ms]`);
+  const factor = ({ scenario }) => ([...scenario.servers.keys()][1] === 'far' ? 2 : 1);
+  const { simulator } = stubSimulator({ demands: { app: 0.01 }, factor });
+  expectBracket((await findCapacity(simulator, [{ run, seed: 1 }])).variants[0], limitAt(2));
 });
 
 test('a window that misses part of a cycle gets no advice about `duration`', async () => {

@@ -46,7 +46,9 @@ async function capacity(
   const isUnjudged = variants.some(
     ({ checks }) =>
       checks.some(
-        ({ needs }) => needs && ['samples', 'time', 'work', 'grouping', 'gap'].includes(needs),
+        ({ needs, reason }) =>
+          reason !== undefined ||
+          (needs && ['samples', 'time', 'work', 'grouping', 'gap'].includes(needs)),
       ) ||
       (checks.some(isOfSlo) && checks.every(({ result }) => result === null)),
   );

@@ -265,7 +265,7 @@ export function criterionOf(variants: Variants): string {
 function checkWarnings({ checks, capacity }: VariantCapacity): string[] {
   const stated = withReasonsOnce(checks, ({ needs }) => needs === 'gap');
   return stated.flatMap(({ text, result, needs, reason }) => {
-    if (needs === 'gap') return `undecided: ${text} limited the search, but ${reason}`;
+    if (needs === 'gap' || reason) return `undecided: ${text} limited the search, but ${reason}`;
     if (needs !== null) return `undecided: ${text} ${NEEDS[needs]}`;
     if (capacity === null || result!.holds) return [];
     return `${text} fails at the capacity (${sides(result!)}), and did not limit the search`;

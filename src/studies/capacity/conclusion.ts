@@ -47,7 +47,7 @@ const NOT_CONFIRMED =
   'checkpoints and vacuum';
 
 export function conclude({ run, seed }: SimulationRequest, explored: Explored): VariantCapacity {
-  const { peaks, others, confirmed } = explored;
+  const { peaks, others, confirmed, open } = explored;
   const { passed = [], repeated = [], failed = null, all = [] } = confirmed ?? {};
   const peak = peaks.find(({ peakAt }) => peakAt === failed?.peakAt) ?? peaks[0]!;
   const { windows, isClosed } = peak;
@@ -75,6 +75,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   const checks = checksIn(
     deciding.map(({ trial }) => trial),
     lastingGaps(run.scenario),
+    open,
   );
   // The result lists a check without work as undecided, so the run need not warn of it too.
   const hasOpen = checks.some(({ needs }) => needs !== null);
@@ -100,7 +101,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     probes: [...peaks.map((each) => each.windows), all].flatMap(ascending).map(plain),
     ...assumedFields(assumptionsOf(run, ['performance']), [
       ...ofMatch,
-      ...(next ? decidingEvents(run, next) : []),
+      ...(next ? decidingEvents(next) : []),
       ...warnIf('start.burst_credits' in start, { code: 'assumed-value' }, CREDITS_EMPTIED),
       ...warnIf('start.steady' in start, { code: 'unconfirmed' }, STARTED_STEADY),
       ...(capacity ? confirmationWarnings(confirmation, confirmed) : []),
@@ -118,15 +119,17 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
 }
 
 /** Names the events that make the lowest failing load fail, if a run could do without them. */
-function decidingEvents(
-  { scenario }: Run,
-  { trial, factor, load, isSteady, isFullRun }: Judged,
-): Warning[] {
+function decidingEvents({ trial, factor, load, isSteady, isFullRun }: Judged): Warning[] {
+  const { scenario } = trial.run;
+  const advice =
+    trial.movedBy === undefined
+      ? '`pgherd explain` at that load shows why'
+      : 'A job that starts outside `duration` counts too';
   const withEvents =
     `short runs pass, but the whole scenario with ${scheduledText(scenario)} fails. ` +
     (scenario.faults.length > 0
       ? "For the capacity without faults, add --set 'faults=[]'"
-      : '`pgherd explain` at that load shows why');
+      : advice);
   // That a peak is held goes without saying, unless it makes today's load fail.
   const isNotable = factor <= 1 || isSteady || trial.decidedBy !== undefined;
   const texts = [
@@ -181,7 +184,7 @@ function confirmationOf(confirmed: Confirmed): CapacityConfirmation {
   return {
     seconds: shown.measuredSeconds,
     ...coverageOf(shown.trial),
-    hasFullRun: passed.some(({ isFullRun }) => isFullRun),
+    hasFullRun: passed.some(({ isFullRun, trial }) => isFullRun && trial.movedBy === undefined),
     seeds: repeated.map(({ seed }) => seed),
     withinNoise: [...new Set([...narrow, ...checksDecidedByChance(all)])],
     unconfirmedLoad,

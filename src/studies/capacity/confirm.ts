@@ -5,12 +5,13 @@ import { SATURATED } from '../../measure/utilization/resources.ts';
 import { scopeOf } from '../../run/check-scope.ts';
 import { frozenAt, measured } from '../baseline/baseline.ts';
 import { coverageOf, steadyRun, workPerTransaction } from '../baseline/confirmation.ts';
-import { nominalRate, type Phase, phasesOf } from '../baseline/load-profile.ts';
+import { nominalRate, phasesOf } from '../baseline/load-profile.ts';
 import { conduct, prepare } from '../experiments/executor.ts';
 import { hasScheduledEvents, scheduledText } from '../shortcuts/held-peak.ts';
 import { withStallsOf } from '../shortcuts/lighter-load.ts';
 import type { Derived } from '../simulator.ts';
 import { marginOf, otherSeeds } from '../verdicts/noise.ts';
+import { type Clock, distance } from './clocks.ts';
 import { bracketOf, nextFactors } from './next-loads.ts';
 import { PeakSearch, type SearchContext } from './peak-search.ts';
 import { type Judged, judgeTrial, limitingResults, stopRuleOf, type Trial } from './probe.ts';
@@ -30,7 +31,7 @@ export interface Confirmed {
 }
 
 /** A peak in the steady state, or the whole scenario from its own start. */
-type Subject = PeakSearch | 'whole';
+type Subject = PeakSearch | Clock;
 
 /** The work of a run in the steady state, in estimated CPU seconds. */
 const STEADY_WORK = 3;
@@ -62,6 +63,9 @@ export class Confirmer {
   /** The phases whose cost is known: the peaks, and possibly the longest other one. */
   private readonly priced: PeakSearch[];
   private readonly first: PeakSearch;
+  private readonly own: Clock;
+  /** The scenario's own comes first. */
+  private readonly clocks: readonly Clock[];
   private readonly isFull: boolean;
   private readonly done: { subject: Subject; probe: Judged }[] = [];
   private failed: { subject: Subject; probe: Judged } | null = null;
@@ -72,18 +76,20 @@ export class Confirmer {
     this.peaks = peaks;
     this.priced = [...peaks];
     this.first = peaks[0]!;
+    this.own = context.own;
+    this.clocks = [...new Set([context.own, ...peaks.map(({ clock }) => clock)])];
     this.isFull = isFull;
   }
 
   async run(): Promise<Confirmed> {
-    if (this.skipsWhole(this.first.capacity!.factor)) await this.priceLongestPhase();
+    if (this.skipsWhole(this.own, this.first.capacity!.factor)) await this.priceLongestPhase();
     let factor: number | null = this.first.capacity!.factor;
-    if (this.first.isLeftToWhole) factor = await this.narrow('whole', this.first.capacity!);
+    if (this.first.isLeftToWhole) factor = await this.narrow(this.own, this.first.capacity!);
     const allowed = this.done.find(({ probe }) => probe.factor === factor)?.probe;
     const { load } = allowed ?? this.first.capacity!;
     while (factor !== null) {
       const runs: Runs | null = await this.confirm(factor);
-      if (runs !== null) return this.outcome(runs, load, this.skipsWhole(factor));
+      if (runs !== null) return this.outcome(runs, load, this.skippedAt(factor).length > 0);
       factor = await this.narrow(this.failed!.subject, this.failed!.probe);
     }
     return this.outcome({ passed: [], repeated: [] }, load, false);
@@ -91,7 +97,8 @@ export class Confirmer {
 
   /** Measures the longest phase that is not a peak, whose transactions may cost far less. */
   private async priceLongestPhase(): Promise<void> {
-    const { simulator, run, seed } = this.context;
+    const { simulator, own, seed } = this.context;
+    const { run } = own;
     const [longest] = phasesOf({ ...run.scenario, warmup: 0 })
       .filter((phase) => this.peaks.every((peak) => distance(phase, peak.phase) > 0))
       .filter((phase) => nominalRate(run.scenario, phase) > 0)
@@ -99,7 +106,7 @@ export class Confirmer {
     if (longest === undefined) return;
     const frozen = await frozenAt(longest, run, simulator, true);
     const peak = await measured(longest, frozen, PRICING, simulator, seed);
-    this.priced.push(new PeakSearch(this.context, peak));
+    this.priced.push(new PeakSearch(this.context, { ...peak, clock: own, peakAt: null }));
   }
 
   private outcome(runs: Runs, unconfirmedLoad: number, isWholeSkipped: boolean): Confirmed {
@@ -110,15 +117,20 @@ export class Confirmer {
   /** Returns the runs at `factor`, or null as soon as one fails. */
   private async confirm(factor: number): Promise<Runs | null> {
     const { seed } = this.context;
-    for (const lighter of this.lighterFactors(factor)) {
-      const [probe] = await this.probe('whole', [lighter], [seed]);
-      if (probe && !probe.passes) return this.fail('whole', probe);
+    for (const clock of this.clocks) {
+      for (const lighter of this.lighterFactors(clock, factor)) {
+        const [probe] = await this.probe(clock, [lighter], [seed]);
+        if (probe && !probe.passes) return this.fail(clock, probe);
+      }
     }
     const subjects = this.subjectsAt(factor);
     const hasSeeds = !this.replacesSeeds(factor);
     // A costly whole scenario runs after the other seeds, so that their failures do not repeat it.
     const isLast = (subject: Subject): boolean =>
-      subject === 'whole' && hasSeeds && !this.isFull && this.wholeWork(factor) > STEADY_WORK;
+      !(subject instanceof PeakSearch) &&
+      hasSeeds &&
+      !this.isFull &&
+      this.wholeWork(subject, factor) > STEADY_WORK;
     const passed = new Map<Subject, Judged>();
     const allPass = async (chosen: readonly Subject[]): Promise<boolean> => {
       for (const subject of chosen) {
@@ -134,7 +146,7 @@ export class Confirmer {
     if (!(await allPass(subjects.filter((subject) => !isLast(subject))))) return null;
 
     const [tightest] = [...passed]
-      .filter(([subject]) => hasSeeds || subject === 'whole')
+      .filter(([subject]) => hasSeeds || subject === this.own)
       .sort(([, a], [, b]) => leastMargin(a) - leastMargin(b));
     const repeated = tightest ? [tightest[1]] : [];
     if (tightest && hasSeeds && !passesClearly(tightest[1])) {
@@ -162,32 +174,36 @@ export class Confirmer {
    * Returns the lighter loads at which a scenario with jobs or faults first runs whole: today's,
    * and the highest that is affordable if `factor` is not.
    */
-  private lighterFactors(factor: number): number[] {
-    if (!this.wantsWhole || !hasScheduledEvents(this.context.run.scenario)) return [];
-    if (this.done.some(({ subject }) => subject === 'whole')) return [];
-    if (!this.skipsWhole(factor)) return factor > 2 ? [1] : [];
-    const affordable = (factor * WHOLE_WORK) / this.wholeWork(factor);
+  private lighterFactors(clock: Clock, factor: number): number[] {
+    if (!this.wantsWhole || !hasScheduledEvents(clock.run.scenario)) return [];
+    if (this.done.some(({ subject }) => subject === clock)) return [];
+    if (!this.skipsWhole(clock, factor)) return factor > 2 ? [1] : [];
+    const affordable = (factor * WHOLE_WORK) / this.wholeWork(clock, factor);
     const highest = this.first.rounded(affordable, Math.floor);
     // A closed loop cannot have less than one session.
     if (highest > 2 * affordable) return [];
     return highest > 2 ? [1, highest] : [Math.min(1, highest)];
   }
 
-  /** Judges a trial. A steady run gets the stalls of a lighter whole run, if it stands for one. */
+  /** Judges a trial. A steady run gets the stalls of each lighter whole run that it stands for. */
   private judged(trial: Trial, today: Trial): Judged {
     const own = judgeTrial(trial, today);
     const { factor } = trial;
-    const { scenario } = this.context.run;
-    const light = bracketOf(
-      this.done.flatMap(({ subject, probe }) => (subject === 'whole' ? probe : [])),
-    ).low;
-    const standsForWhole = own.isSteady && hasScheduledEvents(scenario) && this.skipsWhole(factor);
-    if (!own.passes || !standsForWhole || !light || light.factor >= factor) return own;
-    const stalled = withStallsOf(light.trial, factor / light.factor, trial);
-    const decidedBy =
-      `the load fails only through the stalls of ${scheduledText(scenario)}, as extrapolated ` +
-      'from a lighter load';
-    return judgeTrial({ ...trial, ...stalled, decidedBy }, today);
+    if (!own.passes || !own.isSteady) return own;
+    const withStalls = this.skippedAt(factor).flatMap((clock) => {
+      const { scenario } = clock.run;
+      const light = bracketOf(
+        this.done.flatMap(({ subject, probe }) => (subject === clock ? probe : [])),
+      ).low;
+      if (!hasScheduledEvents(scenario) || !light || light.factor >= factor) return [];
+      const stalled = withStallsOf(light.trial, factor / light.factor, trial);
+      const decidedBy =
+        `the load fails only through the stalls of ${scheduledText(scenario)}, as extrapolated ` +
+        'from a lighter load';
+      return judgeTrial({ ...trial, ...stalled, decidedBy }, today);
+    });
+    withStalls.sort((a, b) => leastMargin(a) - leastMargin(b));
+    return withStalls.find(({ passes }) => !passes) ?? withStalls[0] ?? own;
   }
 
   private fail(subject: Subject, probe: Judged): null {
@@ -225,36 +241,43 @@ export class Confirmer {
     const writing = this.peaks
       .slice(1)
       .filter((peak) => coverageOf(peak.nearest(factor).trial).cycleSeconds !== null);
-    const hasWhole = this.isFull || (this.wantsWhole && !this.skipsWhole(factor));
-    const whole = hasWhole ? ['whole' as const] : [];
+    const skipped = this.skippedAt(factor);
+    const whole = this.clocks.filter(
+      (clock) => this.isFull || (this.wantsWhole && !skipped.includes(clock)),
+    );
     const steady = [this.first, ...writing.slice(0, MOST_OTHER_PEAKS)];
     return this.replacesSeeds(factor) ? [...whole, ...steady] : [...steady, ...whole];
   }
 
   /** Whether the whole scenario can decide a check other than those on faults. */
   private get wantsWhole(): boolean {
-    return this.context.run.scenario.slo.some((check) => scopeOf(check) !== 'faults');
+    return this.own.run.scenario.slo.some((check) => scopeOf(check) !== 'faults');
   }
 
-  private skipsWhole(factor: number): boolean {
-    return this.isWholeCostly(factor) && !this.replacesSeeds(factor);
+  private skippedAt(factor: number): Clock[] {
+    return this.clocks.filter((clock) => this.skipsWhole(clock, factor));
   }
 
-  private isWholeCostly(factor: number): boolean {
-    return !this.isFull && this.wantsWhole && this.wholeWork(factor) > WHOLE_WORK;
+  private skipsWhole(clock: Clock, factor: number): boolean {
+    return this.isWholeCostly(clock, factor) && !(clock === this.own && this.replacesSeeds(factor));
+  }
+
+  private isWholeCostly(clock: Clock, factor: number): boolean {
+    return !this.isFull && this.wantsWhole && this.wholeWork(clock, factor) > WHOLE_WORK;
   }
 
   /** Whether the whole scenario is run in place of other seeds, as the stricter test. */
   private replacesSeeds(factor: number): boolean {
-    if (!this.isWholeCostly(factor) || this.wholeWork(factor) > WHOLE_WORK_FOR_SEEDS) return false;
+    if (!this.isWholeCostly(this.own, factor)) return false;
+    if (this.wholeWork(this.own, factor) > WHOLE_WORK_FOR_SEEDS) return false;
     const { trial } = this.first.nearest(factor);
     const transactions = this.first.tpsAt(factor) * (coverageOf(trial).cycleSeconds ?? 0);
     return transactions * workPerTransaction(trial.result) > 2 * STEADY_WORK;
   }
 
   /** Predicts the work of the whole scenario, charging each phase like the most similar one. */
-  private wholeWork(factor: number): number {
-    const scenario = { ...this.context.run.scenario, warmup: 0 };
+  private wholeWork({ run }: Clock, factor: number): number {
+    const scenario = { ...run.scenario, warmup: 0 };
     return phasesOf(scenario).reduce((sum, phase) => {
       const peak = this.priced.reduce((best, each) =>
         distance(phase, each.phase) < distance(phase, best.phase) ? each : best,
@@ -281,10 +304,11 @@ export class Confirmer {
       const same = like.find((each) => each.factor === factor);
       return seed === this.context.seed ? same : (same ?? higher);
     };
-    const kind = subject !== 'whole' ? 'steady' : this.isFull ? 'full' : 'whole';
-    const isMixEven = subject !== 'whole' && subject.isMixEven;
+    const isSteady = subject instanceof PeakSearch;
+    const kind = isSteady ? 'steady' : this.isFull && subject === this.own ? 'full' : 'whole';
+    const isMixEven = isSteady && subject.isMixEven;
     // The other seeds reuse the pilots of a steady run. The whole scenario runs as `run` would.
-    const pilotSeed = subject === 'whole' ? undefined : this.context.seed;
+    const pilotSeed = isSteady ? this.context.seed : undefined;
     const planned = [];
     for (const factor of factors) {
       const missing = seeds.filter((seed) => known(factor, seed) === undefined);
@@ -295,17 +319,21 @@ export class Confirmer {
       planned.push(...missing.map((seed) => ({ run, seed, stop, isMixEven, pilotSeed, factor })));
     }
     const samples = await conduct(this.context.simulator, planned);
-    const { windows, peakAt } = subject === 'whole' ? this.first : subject;
+    const { windows, peakAt } = isSteady
+      ? subject
+      : (this.peaks.find(({ clock }) => clock === subject) ?? this.first);
+    const moved = !isSteady && subject.movedBy !== undefined && { movedBy: subject.movedBy };
     for (const [i, { factor }] of planned.entries()) {
-      const trial = { kind, factor, peakAt, ...samples[i]! } as const;
+      const trial = { kind, factor, peakAt, ...moved, ...samples[i]! } as const;
       this.done.push({ subject, probe: this.judged(trial, windows[0]!.trial) });
     }
     return factors.flatMap((factor) => seeds.flatMap((seed) => known(factor, seed) ?? []));
   }
 
   private derive(subject: Subject, factor: number): Promise<Derived> {
-    const { simulator, run } = this.context;
-    if (subject === 'whole') return prepare(simulator, { run, load: factor });
+    const { simulator } = this.context;
+    if (!(subject instanceof PeakSearch))
+      return prepare(simulator, { run: subject.run, load: factor });
     const { frozen } = subject;
     const steady = steadyRun(frozen, subject.nearest(factor).trial, {
       tps: subject.tpsAt(factor),
@@ -318,14 +346,6 @@ export class Confirmer {
 }
 
 type Runs = Pick<Confirmed, 'passed' | 'repeated'>;
-
-/** Returns how much the levels of two phases differ: up to 1 for each client group. */
-function distance(a: Phase, b: Phase): number {
-  return [...a.levels].reduce((all, [name, own]) => {
-    const other = b.levels.get(name)!;
-    return all + Math.abs(own - other) / (own + other || 1);
-  }, 0);
-}
 
 /** Returns the margin of the check that is nearest to its limit, or furthest beyond it. */
 function leastMargin({ trial }: Judged): number {

@@ -2,9 +2,9 @@
 
 import { significant } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
-import { loadAt, loadVaries } from '../../scenario/offered-load.ts';
+import { loadAt } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
-import type { Baseline, Peak } from '../baseline/baseline.ts';
+import type { Baseline } from '../baseline/baseline.ts';
 import { workPerTransaction } from '../baseline/confirmation.ts';
 import { scaleLoad } from '../baseline/load.ts';
 import type { Phase } from '../baseline/load-profile.ts';
@@ -14,14 +14,17 @@ import type { Demand } from '../estimate/demand.ts';
 import { conduct, prepare } from '../experiments/executor.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { expectedTps, WINDOW_TRANSACTIONS, windowOf } from '../shortcuts/window.ts';
-import type { SimulationRequest, Simulator } from '../simulator.ts';
+import type { Simulator } from '../simulator.ts';
+import type { Clock, TimedPeak } from './clocks.ts';
 import { bracketOf, curveFactors, isPlateau, NEAR_HEADROOM, nextFactors } from './next-loads.ts';
 import { type Outlook, outlookOf } from './outlook.ts';
 import { isPaced, type Judged, judgeTrial, stopRuleOf } from './probe.ts';
 import type { CapacityEstimate } from './result.ts';
 
 /** The parts of a search that all of its peaks share. */
-export interface SearchContext extends SimulationRequest {
+export interface SearchContext {
+  readonly own: Clock;
+  readonly seed: number;
   readonly simulator: Simulator;
   readonly baseline: Baseline;
   /** The widest bracket that ends a search, as a fraction. */
@@ -51,6 +54,7 @@ const FAR_UTILIZATION = 0.5;
 const SHORT_SCENARIO = 2;
 
 export class PeakSearch {
+  readonly clock: Clock;
   readonly phase: Phase;
   /** The run with its load held at the peak. */
   readonly frozen: Run;
@@ -61,18 +65,19 @@ export class PeakSearch {
   /** Whether the windows ended below the limit, which runs of the whole scenario must find. */
   isLeftToWhole = false;
   private readonly context: SearchContext;
-  private readonly peak: Peak;
+  private readonly peak: TimedPeak;
   /** The demand at today's load, once an outlook has needed it. */
   private demand: Promise<Demand> | undefined;
 
-  constructor(context: SearchContext, peak: Peak) {
-    const { phase, frozen, length: _, ...sample } = peak;
+  constructor(context: SearchContext, peak: TimedPeak) {
+    const { clock, peakAt, phase, frozen, length: _, ...sample } = peak;
     this.context = context;
     this.peak = peak;
+    this.clock = clock;
     this.phase = phase;
     this.frozen = frozen;
-    this.peakAt = loadVaries(context.run.scenario) ? toSeconds(phase.at) : null;
-    this.windows = [judgeTrial({ kind: 'window', factor: 1, peakAt: this.peakAt, ...sample })];
+    this.peakAt = peakAt;
+    this.windows = [judgeTrial({ kind: 'window', factor: 1, peakAt, ...sample })];
   }
 
   /** Whether no group that works at this peak has a rate, so that load is a number of sessions. */
@@ -141,8 +146,8 @@ export class PeakSearch {
    */
   private leavesToWhole({ load, bottleneck }: Judged, outlook: Outlook): boolean {
     const { passingFactor, fullFactor } = outlook;
-    const { isConfirmed, resolution, run } = this.context;
-    const { scenario } = run;
+    const { isConfirmed, resolution } = this.context;
+    const { scenario } = this.clock.run;
     const isConstant = this.peakAt === null && !hasScheduledEvents(scenario);
     if (!isConfirmed || !isConstant || hasClosedLoop(scenario)) return false;
     if (bottleneck?.kind !== 'cpu' || outlook.resource !== bottleneck.name) return false;
@@ -155,9 +160,10 @@ export class PeakSearch {
     for (;;) {
       const { low, high } = bracketOf(this.windows);
       if (high !== null && high.factor <= factor) return high;
-      if (low!.factor >= factor || this.keyOf(low!.factor) === this.keyOf(factor)) return low!;
+      if (low && (low.factor >= factor || this.keyOf(low.factor) === this.keyOf(factor)))
+        return low;
       const added = await this.probe([factor], this.transactions);
-      if (added.length === 0) return low!;
+      if (added.length === 0) return low ?? high!;
       this.windows.push(...added);
     }
   }

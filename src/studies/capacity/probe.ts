@@ -14,13 +14,14 @@ import { loadAt } from '../../scenario/offered-load.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import type { Sample } from '../simulator.ts';
 import { withGaps } from '../verdicts/gaps.ts';
-import { type Evidence, judge, missedOf } from '../verdicts/judge.ts';
+import { type Evidence, type Judgement, judge, missedOf } from '../verdicts/judge.ts';
 import { droppedLoadOf, overloadOf } from '../verdicts/overload.ts';
 import { bottleneck, type Resource, utilizations } from '../verdicts/utilization.ts';
+import type { Clock } from './clocks.ts';
 import type { CheckAtCapacity, Probe } from './result.ts';
 
 /** A simulated run at `factor` times the scenario's load. */
-export interface Trial extends Sample {
+export interface Trial extends Sample, Pick<Clock, 'movedBy'> {
   readonly factor: number;
   /**
    * `window`: a short run at a peak; `steady`: a longer one in the steady state; `whole`: the
@@ -42,7 +43,7 @@ export function stopRuleOf(trial: Pick<Trial, 'factor' | 'kind'>): StopRule | un
 
 /** Judges a trial. `today` is the window at the scenario's own load. */
 export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
-  const { factor, kind, peakAt, run, result } = trial;
+  const { factor, kind, peakAt, run, result, movedBy = 0 } = trial;
   const { metrics } = result;
   const { scenario } = run;
   const isFullRun = isWhole(trial);
@@ -61,7 +62,7 @@ export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
     const missed = missedOf([judge(requirementOf(check), evidenceOf([trial]))]);
     return missed.length > 0 && (!isBudgetOrFloor(check) || isLimit()) ? missed : [];
   });
-  const at = isFullRun && peakAt !== null ? Math.round(peakAt * SECOND) : scenario.warmup;
+  const at = isFullRun && peakAt !== null ? Math.round(peakAt * SECOND) - movedBy : scenario.warmup;
   const { rate, sessions } = loadAt(scenario, at);
   const ofClosedLoops = [...scenario.workload.clients.values()]
     .filter((group) => group.rate === null)
@@ -111,16 +112,24 @@ function errorsIn({ metrics }: RunResult): string | null {
   return `errors occur${commonest ? ` (SQLSTATE ${commonest.subject})` : ''}`;
 }
 
-/** Returns each requirement with its worst result in the trials that can judge it. */
-export function checksIn(trials: readonly Trial[], gaps: readonly Gap[]): CheckAtCapacity[] {
+/**
+ * Returns each requirement with its worst result in the trials that can judge it. One that holds
+ * there is undecided if it is among `open`.
+ */
+export function checksIn(
+  trials: readonly Trial[],
+  gaps: readonly Gap[],
+  open: readonly Judgement[],
+): CheckAtCapacity[] {
   const requirements = requirementsOf(trials[0]!.run.scenario);
   const judged = requirements.map((requirement) => judge(requirement, evidenceOf(trials)));
-  return withGaps(judged, requirements, gaps, trials).map(({ lacks = null, ...result }) => ({
-    text: result.text,
-    result: lacks === null ? result : null,
-    needs: lacks,
-    ...(lacks === 'gap' && { reason: result.reason }),
-  }));
+  return withGaps(judged, requirements, gaps, trials).map(({ lacks = null, ...result }) => {
+    const { text } = result;
+    const left = result.holds ? open.find((each) => each.text === text) : undefined;
+    if (left) return { text, result: null, needs: 'duration', reason: left.reason };
+    const reason = lacks === 'gap' && { reason: result.reason };
+    return { text, result: lacks === null ? result : null, needs: lacks, ...reason };
+  });
 }
 
 /** Returns the results of the checks that a trial can judge and that less load would repair. */
@@ -133,7 +142,9 @@ export function limitingResults(trial: Trial): ComparisonResult[] {
 
 /** With `isWindowWhole`, the totals of a window stand for those of the whole scenario. */
 function evidenceOf(trials: readonly Trial[], isWindowWhole = false): Evidence {
-  const whole = trials.find((each) => isWindowWhole || isWhole(each));
+  // The totals at the time of another job are not the scenario's own.
+  const own = trials.filter(({ movedBy }) => movedBy === undefined || trials.length === 1);
+  const whole = own.find((each) => isWindowWhole || isWhole(each));
   const faulted = trials.find(({ kind }) => kind === 'full');
   return { peaks: trials.filter((each) => each !== whole), whole, faulted };
 }

@@ -58,7 +58,7 @@ export interface CheckAtCapacity {
   readonly result: ComparisonResult | null;
   /** What a check that was not judged needs; `work` if it names a client group that did none. */
   readonly needs: NonNullable<Judgement['lacks']> | null;
-  /** For a `gap`: what is missing. Such a check has still limited the search. */
+  /** What a `gap` leaves out, or the jobs that did not run. The check still limited the search. */
   readonly reason?: string | undefined;
 }
 

@@ -1,9 +1,9 @@
 /** The capacity search of one variant. */
 import { isPoorMatch } from '../../measure/match.ts';
 import { matchField } from '../../run/match-warnings.ts';
-import { baselineOf } from '../baseline/baseline.ts';
 import { CannotStudy, type SimulationRequest, type Simulator } from '../simulator.ts';
 import { isDevice } from '../verdicts/utilization.ts';
+import { measureToday, type Today } from './clocks.ts';
 import { type Confirmed, Confirmer } from './confirm.ts';
 import { PeakSearch, type SearchContext } from './peak-search.ts';
 import type { Judged } from './probe.ts';
@@ -23,7 +23,7 @@ export interface CapacityOptions {
 }
 
 /** All that a search has simulated. */
-export interface Explored {
+export interface Explored extends Pick<Today, 'open'> {
   /** The peak whose windows allow the least load comes first. */
   readonly peaks: readonly PeakSearch[];
   /** A window of each other peak that passes at the capacity of the first. */
@@ -42,19 +42,18 @@ export async function searchVariant(
   const { transactions, resolution = RESOLUTION, full = false } = options;
   // No number of runs makes the capacity of a poor match known.
   const { confirm = !isPoorMatch(matchField(run.scenario)) } = options;
-  const kept = { keepsFaults: true, keepsCredits: true };
-  const baseline = await baselineOf(run, simulator, { seed, transactions, ...kept });
+  const today = await measureToday(run, simulator, { seed, transactions });
   const context = {
     simulator,
     resolution,
     transactions,
-    baseline,
+    baseline: today.baseline,
     seed,
     report,
     isConfirmed: confirm || full,
-    run: baseline.run,
+    own: today.own,
   };
-  const peaks = baseline.peaks.map((peak) => new PeakSearch(context, peak));
+  const peaks = today.peaks.map((peak) => new PeakSearch(context, peak));
   if (!peaks.some(({ isScalable }) => isScalable)) {
     const why = 'has no load to multiply, only scheduled jobs; give a client group a `rate`';
     throw new CannotStudy([run.locate({ path: ['workload', 'clients'], why, atKey: true })]);
@@ -70,7 +69,7 @@ export async function searchVariant(
   if (capacity) report({ basis: 'windows', load: capacity.load, limit });
   const isWanted = context.isConfirmed && capacity !== null;
   const confirmed = isWanted ? await new Confirmer(context, found.peaks, full).run() : null;
-  return { confirmed, ...found };
+  return { confirmed, open: today.open, ...found };
 }
 
 /** Returns the load at which a resource is estimated to be full, from today's window. */
@@ -90,7 +89,9 @@ function pressureOn({ windows: [today], isScalable }: PeakSearch): number {
 }
 
 /** Searches the first peak, tests the others at its capacity, and goes on with one that fails. */
-async function searchTightest(peaks: readonly PeakSearch[]): Promise<Omit<Explored, 'confirmed'>> {
+async function searchTightest(
+  peaks: readonly PeakSearch[],
+): Promise<Pick<Explored, 'peaks' | 'others'>> {
   const [first, ...rest] = peaks;
   await first!.search();
   const { capacity } = first!;
