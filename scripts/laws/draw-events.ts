@@ -1,7 +1,7 @@
 /** Draws a cheap scenario with scheduled jobs, locks, a standby or a fault. */
 import { type Choices, onceIn, oneOf } from '../../src/testing/choices.ts';
 
-const holding = (mode, seconds) =>
+export const holding = (mode, seconds) =>
   `BEGIN;\nLOCK TABLE pgbench_accounts IN ${mode} MODE;\nSELECT pg_sleep(${seconds});\nCOMMIT;\n`;
 
 /** Each gives transactions, client groups or faults. Its harm lasts for about `seconds`. */

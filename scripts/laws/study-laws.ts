@@ -4,9 +4,9 @@ import { meetsSloToday } from '../../src/report/capacity/wording.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { review } from '../../src/studies/review/review.ts';
 import { verdictOf } from '../../src/studies/review/verdict.ts';
-import { oneOf } from '../../src/testing/choices.ts';
+import { onceIn, oneOf } from '../../src/testing/choices.ts';
 import { finished } from './agreement.ts';
-import { costlier, drawNearLimit, drawScheduled } from './draw-events.ts';
+import { costlier, drawNearLimit, drawScheduled, holding } from './draw-events.ts';
 
 /** The later events that a study may name, and the changes with which a full run has them. */
 const LATER_EVENTS = [
@@ -82,4 +82,82 @@ async function reviewedLadder(choices, prepare) {
   ];
 }
 
-export const STUDY_LAWS = { scheduledCapacity, prunedCapacity, reviewedLadder };
+/** The capacity passes a review, and a full run from a steady start that includes every job. */
+async function reviewedCapacity(choices, prepare) {
+  const values = drawNearLimit(choices);
+  const loaded = await prepare(values);
+  const requests = [{ run: loaded.run, seed: 1 }];
+  const [found] = (await findCapacity(loaded.simulator, requests, { transactions: 3000 })).variants;
+  if (found.set === null)
+    return (await failsReview(loaded, {})).length > 0 ? [] : ['no capacity, but a review passes'];
+  const job = 'night' in values.workload.clients && { 'workload.clients.night.at': '3s' };
+  return [
+    ...(await failsReview(loaded, found.set)),
+    ...(await falsePass(loaded, { ...found.set, ...job, 'start.steady': true })),
+  ];
+}
+
+/** Returns Patroni with a near and a far standby, and a lock at three in the morning. */
+function clusterOf(question, { names: [primary, near, far, app], isNearFirst, clock }) {
+  const standbys = [
+    [near, { zone: 'a', standby_of: primary }],
+    [far, { zone: 'b', standby_of: primary }],
+  ];
+  const connect = { hosts: 'all', target_session_attrs: 'read-write', connect_timeout: '2s' };
+  const client = { zone: 'a', connect, socket_timeout: '5s' };
+  return {
+    duration: '20s',
+    network: {
+      zones: { a: 'east', b: 'west', c: 'third' },
+      rtt: { 'east~west': question.rtt, 'east~third': '1ms', 'west~third': '1ms' },
+    },
+    hardware: { db: { cores: 2, memory: '1GB', disk: 'nvme', price: 100 } },
+    postgresql: { checkpoint_timeout: '30s' },
+    servers: {
+      [primary]: { zone: 'a' },
+      ...Object.fromEntries(isNearFirst ? standbys : standbys.toReversed()),
+    },
+    patroni: { synchronous_mode: 'on' },
+    etcd: { members: ['a', 'b', 'c'] },
+    workload: {
+      time_of_day: clock,
+      pgbench: { scale: 1 },
+      transactions: { exclusive: holding('ACCESS EXCLUSIVE', question.lock) },
+      clients: {
+        [app]: { ...client, count: 4, rate: '10/s', run: 'simple-update' },
+        night: { ...client, at: '03:00', run: 'exclusive' },
+      },
+    },
+    slo: [`clients.${app}.latency.p50 < 15ms`, `clients.${app}.latency.p99 < 500ms`],
+    drill: { survive: { loss: question.loss, rto: '2min', rpo: '0s' } },
+  };
+}
+
+/** The order of the standbys, the names and the time of day change no verdict of a review. */
+async function rewrittenReview(choices, prepare) {
+  const question = {
+    rtt: oneOf(choices, ['1ms', '30ms']),
+    lock: oneOf(choices, [0.05, 3]),
+    loss: onceIn(choices, 2) ? 'host' : 'zone',
+  };
+  const writings = [
+    { names: ['pg1', 'pg2', 'pg3', 'app'], isNearFirst: true, clock: '12:00' },
+    { names: ['west', 'lag', 'cost', 'errors'], isNearFirst: false, clock: '02:59:55' },
+  ];
+  const verdicts = new Set<string>();
+  for (const writing of writings) {
+    const { run, simulator } = await prepare(clusterOf(question, writing));
+    const found = await review(run, { depth: 'confirm', seed: 1, recovery: true }, simulator);
+    const { status, checks } = verdictOf(found.review, null);
+    verdicts.add(`${status}: ${checks.map((each) => (each.undecided ? 'undecided' : each.holds))}`);
+  }
+  return verdicts.size === 1 ? [] : [`the verdicts differ: ${[...verdicts].join(' and ')}`];
+}
+
+export const STUDY_LAWS = {
+  scheduledCapacity,
+  prunedCapacity,
+  reviewedLadder,
+  reviewedCapacity,
+  rewrittenReview,
+};
