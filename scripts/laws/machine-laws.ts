@@ -1,6 +1,8 @@
 /** Laws that hold the machines of `size` and `compare` to each other, and to the full run. */
 import { compareDesigns, findSize } from '../../src/index.ts';
+import { chooseOpenHardware } from '../../src/studies/choose/open/choose.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
+import { reviewAsWritten } from '../../src/studies/review/as-written.ts';
 import { oneOf } from '../../src/testing/choices.ts';
 import { costlier, drawScheduled } from './draw-events.ts';
 import { falseFailure, falsePass } from './study-laws.ts';
@@ -61,4 +63,98 @@ async function scheduledComparison(choices, prepare) {
   return status === 'meets' ? falsePass(built) : falseFailure(built, found.codedWarnings ?? []);
 }
 
-export const MACHINE_LAWS = { sameMachine, scheduledSize, scheduledLadder, scheduledComparison };
+const TYPES = ['c7g.medium', 'm7g.large', 'c7g.xlarge', 'm7g.2xlarge'];
+const DISK = { kind: 'gp3', size: '100GB' };
+const STEADY = { 'start.steady': true, duration: '40s' };
+
+/** Draws a load that keeps up to three cores busy, beside a standby whose traffic is billed. */
+function drawQuestion(choices, size) {
+  const execute = oneOf(choices, ['4ms', '12ms', '25ms', '40ms']);
+  const profile = { costs: { statements: { select: { execute } } } };
+  const rate = `${oneOf(choices, [40, 70])}/s`;
+  const app = { count: 20, rate, zone: 'a', run: { 'select-only': 3, 'simple-update': 1 } };
+  const hasStandby = oneOf(choices, [false, true]);
+  return {
+    duration: '5min',
+    warmup: '1s',
+    network: { zones: { a: 'us-east-1', b: 'us-east-1' } },
+    hardware: { db: { instance: oneOf(choices, TYPES), disk: DISK, profile } },
+    postgresql: { checkpoint_timeout: '30s' },
+    servers: { pg1: { zone: 'a' }, ...(hasStandby && { pg2: { zone: 'b', standby_of: 'pg1' } }) },
+    workload: { pgbench: { scale: 1 }, clients: { app: { ...app, connect: 'pg1' } } },
+    slo: [`latency.p99 < ${oneOf(choices, [100, 400])}ms`],
+    size: {
+      instances: TYPES,
+      disks: [DISK],
+      ...oneOf(choices, [{}, { max_utilization: '70%' }]),
+      ...size,
+    },
+  };
+}
+
+/** Returns the verdict and the bill of `compare --as-written`, and whether it has the margin. */
+async function asWritten({ run, simulator }) {
+  const options = { name: 'file', kind: 'file', seed: 1, availability: false } as const;
+  const { status, figures, warningDetails } = await reviewAsWritten(run, simulator, options);
+  const isThin = warningDetails.some(({ code }) => code === 'thin-margin');
+  return { status, monthly: figures.monthly?.toFixed(2), hasMargin: status === 'meets' && !isThin };
+}
+
+const differing = (what, found, expected) => {
+  const [one, other] = [found, expected].map((each) => JSON.stringify(each));
+  return one === other ? [] : [`${what} has ${one}, and not ${other}`];
+};
+
+/**
+ * The scenarios that `size` chooses have the same verdict and bill as written, pass a full run from
+ * a steady start, and cost what those of `--exhaustive` do.
+ */
+async function sizedAsWritten(choices, prepare) {
+  const { run, simulator } = await prepare(drawQuestion(choices, { growth_days: 0 }));
+  const sizing = await findSize(run, simulator);
+  const { winner, recommended } = sizing;
+  const pricesIn = (each) => [each.winner?.load.monthly, each.recommended?.load.monthly];
+  const all = await findSize(run, simulator, { exhaustive: true });
+  const messages = differing('the search', pricesIn(sizing), pricesIn(all));
+  if (!winner) return [...messages, 'no candidate passes'];
+  for (const chosen of recommended && recommended.label !== winner.label
+    ? [winner, recommended]
+    : [winner]) {
+    const saved = await prepare(chosen.scenario);
+    const hasMargin = chosen.label === recommended?.label;
+    const expected = { status: 'meets', monthly: chosen.load.monthly.toFixed(2), hasMargin };
+    messages.push(...differing(chosen.label, await asWritten(saved), expected));
+    messages.push(...(await falsePass(saved, STEADY)));
+  }
+  return messages;
+}
+
+/** An open machine is the cheapest type that has the margin as written, and passes a full run. */
+async function openAsWritten(choices, prepare) {
+  const values = drawQuestion(choices, { hardware: ['db'] });
+  const given = await prepare(values);
+  const { run, choice } = await chooseOpenHardware(given.run, given.simulator);
+  let cheapest = null;
+  for (const type of TYPES) {
+    const own = await prepare({ ...values, size: { ...values.size, instances: [type] } });
+    const forced = await chooseOpenHardware(own.run, own.simulator);
+    const verdict = await asWritten({ ...own, run: forced.run });
+    if (verdict.hasMargin) cheapest ??= verdict;
+    if (cheapest) break;
+  }
+  if (choice.shortfall !== null) return differing(choice.shortfall, null, cheapest);
+  const chosen = { ...given, run };
+  return [
+    ...differing(choice.label, await asWritten(chosen), cheapest),
+    ...(await falsePass(chosen, STEADY)),
+  ];
+}
+
+export const MACHINE_LAWS = {
+  sameMachine,
+  scheduledSize,
+  scheduledLadder,
+  scheduledComparison,
+  sizedAsWritten,
+  openAsWritten,
+};

@@ -57,7 +57,7 @@ export type WarningData = { gap?: Declared } & (
   | { code: 'late-errors'; sqlstates: readonly string[] }
   | { code: 'missed-expectation'; check: string }
   | { code: 'session-limit'; clients: string; sessions: number }
-  | { code: 'within-noise'; check: string }
+  | { code: 'within-noise' | 'within-error'; check: string }
   | { code: 'seed-dependent'; checks: readonly string[] }
   | { code: 'untested-invariant'; invariants: readonly string[] }
   | { code: 'flat-check'; check: string }

@@ -1,12 +1,10 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
 
 import { counted, formatBytes, formatCount, formatPercent } from '../kernel/format.ts';
-import type { ErrorRange } from '../measure/error-ranges.ts';
 import { isPoorMatch } from '../measure/match.ts';
 import type { ComparisonResult } from '../measure/result.ts';
 import { formatValue, sides } from '../scenario/checks/display.ts';
 import type { Confirmation } from '../studies/choose/choice.ts';
-import { conditionsText } from '../studies/choose/recommend.ts';
 import type { Availability } from '../studies/failover/availability.ts';
 import { STANDARD_FAILURE } from '../studies/failover/standard-failure.ts';
 import type { Recommendation, SizedCandidate, Sizing, Winner } from '../studies/size/result.ts';
@@ -66,32 +64,23 @@ function withValues(text: string, checks: readonly ComparisonResult[]): string {
   );
 }
 
-/** Says under which worse conditions the recommended candidate still meets the requirements. */
-export function marginLines({ margin, burstable, data, cpuError }: Recommendation): string[] {
+/** Gives the figures by which the recommended candidate has its margin. */
+export function marginLines({ margin, burstable, data }: Recommendation): string[] {
   const { cpuSlowdown, growthDays, addedBytes, load } = margin;
-  const conditions = conditionsText(cpuSlowdown, addedBytes > 0 ? growthDays : 0);
-  const size = addedBytes > 0 ? ` (${formatBytes(data.bytes + addedBytes)})` : '';
+  const later = `with the data after ${growthDays} days (${formatBytes(data.bytes + addedBytes)})`;
+  const slower = cpuSlowdown > 1 ? ` and with a CPU ${cpuSlowdown} times slower` : '';
   const baseline = burstable && `its baseline of ${formatPercent(burstable.baseline)} CPU`;
-  const origin = `. That slowdown is the pessimistic end ${errorName(cpuError)}`;
   const isUnder =
     burstable && (burstable.reason === 'under-baseline' || load.cpu <= burstable.baseline);
   return [
-    `it still passes ${conditions}${size}: p99 latency ${seconds(load.latencyP99)}, CPU ` +
-      `${formatPercent(load.cpu)}, disk I/O ${formatPercent(load.disk)}` +
-      (cpuSlowdown > 1 ? origin : ''),
-    ...(burstable && isUnder
-      ? [`it is burstable, but even then its mean stays under ${baseline}`]
-      : []),
+    `it has the margin ${addedBytes > 0 ? later : 'at its peak load'}${slower}: p99 latency ` +
+      `${seconds(load.latencyP99)}, CPU ${formatPercent(load.cpu)}, disk I/O ` +
+      formatPercent(load.disk),
+    ...(burstable && isUnder ? [`it is burstable, but its mean stays under ${baseline}`] : []),
     ...(burstable && !isUnder
-      ? [`it is burstable and would then exceed ${baseline}; the scenario asks for this type`]
+      ? [`it is burstable and would exceed ${baseline}; the scenario asks for this type`]
       : []),
   ];
-}
-
-function errorName(error: ErrorRange): string {
-  return error.matchFactor
-    ? 'of the model’s error, including its mismatch with the real server'
-    : 'of the model’s measured error range';
 }
 
 /** Returns a remark if the model cannot tell the runner-up with this label from the lead. */
@@ -154,8 +143,10 @@ export function yearText({ least, most }: Availability): string {
 
 function confirmationText(confirmation: Confirmation): string {
   const { seeds, cycleShare, vacuums, hasWholeScenario } = confirmation;
-  const cycle =
-    cycleShare < 1 ? `${formatPercent(cycleShare)} of a checkpoint cycle` : 'its steady state';
+  const isPartial = cycleShare > 0 && cycleShare < 1;
+  const cycle = isPartial
+    ? `${formatPercent(cycleShare)} of a checkpoint cycle`
+    : 'a run at each peak';
   return (
     `it passed in ${hasWholeScenario ? 'the whole scenario and in ' : ''}${cycle}` +
     `${vacuums > 0 ? `, with ${counted(vacuums, 'vacuum')}` : ''}; the random seeds were ` +
@@ -208,8 +199,8 @@ export function countsText({ counts, seconds: lengths }: Sizing): string {
     `Of ${counted(candidates, 'candidate')}, the search skipped ${unavailable} as ` +
     `unavailable, ${pruned} as certain to fail and ${costlier} as too expensive. It ran ` +
     `${simulated} for ${seconds(lengths.screening)} of simulated time${peaks}. Of these, ` +
-    `${confirmed} had longer runs and ${failureRuns} ran with faults.` +
-    (marginRuns > 0 ? ` It tested the safety margin of ${marginRuns} with a slower CPU.` : '')
+    `${confirmed} were confirmed and ${failureRuns} ran with faults.` +
+    (marginRuns > 0 ? ` It tested the safety margin of ${marginRuns}.` : '')
   );
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseDesign } from '../../src/components/wiring/catalog.ts';
 import { currentInstances } from '../../src/components/wiring/hosting.ts';
 import { findInstance } from '../../src/hardware/presets/instances.ts';
-import { favouriteOf } from '../../src/studies/choose/favourite.ts';
+import { favouriteOf } from '../../src/studies/choose/forecasts.ts';
 import { candidateTypes } from '../../src/studies/choose/instance-types.ts';
 import { loaded } from './size-stub.ts';
 
@@ -28,7 +28,8 @@ describe('the favourite', () => {
 servers: {pg1: {}}
 workload: {clients: {app: {}}}
 slo: [latency.p99 < 50ms]`);
-  const plan = { slo: scenario.slo, margin: { cpu: 0.5, disk: 0.7, isStated: true } };
+  const margin = { cpu: 0.5, disk: 0.7, isStated: true };
+  const plan = { slo: scenario.slo, margin, current: {} };
 
   /** Returns a forecast for one peak, from the utilizations by kind of resource. */
   function peak(utilizations = {}, p99 = 0.01) {

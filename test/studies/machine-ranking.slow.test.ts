@@ -3,12 +3,11 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { parseDesign } from '../../src/components/wiring/catalog.ts';
-import { USAGE } from '../../src/studies/choose/candidate.ts';
+import { candidatesOf, USAGE } from '../../src/studies/choose/candidate.ts';
 import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
 import { choiceAsWritten } from '../../src/studies/choose/current.ts';
-import { Evaluator } from '../../src/studies/choose/evaluator.ts';
-import { candidatesOf } from '../../src/studies/choose/pricing.ts';
-import { cheapestOf } from '../../src/studies/choose/search.ts';
+import { byCost } from '../../src/studies/choose/costs.ts';
+import { Reviews } from '../../src/studies/choose/reviews.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { needOf, orderOf, priced } from '../../src/studies/designs/choice/appraisal.ts';
 import { bestOn, cheapestOffer } from '../../src/studies/designs/choice/choose.ts';
@@ -60,19 +59,20 @@ test.each(QUESTIONS)('%s for %j', async (name, drawn) => {
     Object.fromEntries(items.map((each) => [each.priceKey, each.unitPrice]));
   // A run has no item for usage within a free allowance.
   expect(unitPrices(offers[0].bill.items)).toMatchObject(
-    unitPrices(plan.peaks[0].baseline.result.bill),
+    unitPrices(plan.peaks[0].result.bill),
   );
 
   // Each verdict is a failure, or a pass with some cents of noise in the usage of its run.
   const verdicts = fc.array(fc.option(fc.nat(5), { freq: 3 }), { minLength: 6, maxLength: 6 });
   const agree = (first, noises) => {
-    const passed = candidates.slice(first, first + noises.length).flatMap((each, i) => {
-      if (noises[i] === null) return [];
-      const metrics = { 'cost.monthly': each.fixed + usageOf(each) + noises[i] / 100 };
-      return { ...each, status: 'passed', confirmed: [{ result: { metrics } }] };
-    });
+    const reviews = new Reviews(plan, false, () => {});
+    for (const [i, each] of candidates.slice(first, first + noises.length).entries()) {
+      const monthly = each.fixed + usageOf(each) + noises[i] / 100;
+      if (noises[i] !== null) reviews.done.set(each, { review: { depth: 'confirm', monthly } });
+    }
+    const passed = [...reviews.done.keys()];
     const hasFailed = ({ instance }) => !passed.some(({ choice }) => choice.instance === instance);
-    const sized = cheapestOf(new Evaluator(plan, passed, false, () => {}));
+    const [sized] = byCost(reviews, passed);
     expect(sized?.choice.instance).toBe(cheapestOffer(need, hasFailed)?.offer.instance);
   };
   await fc.assert(fc.property(fc.nat(candidates.length - 1), verdicts, agree), {

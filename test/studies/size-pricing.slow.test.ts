@@ -1,8 +1,7 @@
 /** A candidate that is priced without a load must be the one that a load and a run would give. */
 import { expect, test } from 'vitest';
-import { USAGE } from '../../src/studies/choose/candidate.ts';
+import { candidatesOf, USAGE } from '../../src/studies/choose/candidate.ts';
 import { deriveChoice } from '../../src/studies/choose/plan.ts';
-import { candidatesOf } from '../../src/studies/choose/pricing.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { problemsText } from '../../src/studies/simulator.ts';
 import { planSizing } from '../../src/studies/size/plan.ts';
@@ -48,9 +47,10 @@ test.each([
   [UNEQUAL_SERVERS, 'disks: [gp3, {kind: io2, iops: 5000}, {kind: gp3, iops: 900000}]'],
 ])('prices and refusals are those of a run: case %#', async (servers, size) => {
   const { plan, candidates } = await priced(servers, size);
-  for (const { choice, fixed, reason } of candidates) {
-    const derived = await deriveChoice(plan, plan.peaks[0].screening, choice);
+  for (const { choice, fixed, exclusion } of candidates) {
+    const derived = await deriveChoice(plan, plan.peaks[0].run, choice);
     const name = JSON.stringify(choice);
+    const reason = exclusion?.status === 'unavailable' ? exclusion.reason : null;
     expect(reason, name).toBe(derived.ok ? null : problemsText(derived.problems));
     if (!derived.ok) continue;
     const [{ bill }] = await plan.simulator.simulate([{ run: derived.run, seed: 1 }]);

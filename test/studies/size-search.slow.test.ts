@@ -1,7 +1,6 @@
 /** The logic of `size`, against a closed form and against the exhaustive search. */
 import { describe, expect, test } from 'vitest';
 import { findInstance } from '../../src/hardware/presets/instances.ts';
-import { publishedError } from '../../src/measure/error-ranges.ts';
 import { renderSizing } from '../../src/report/terminal/sizing.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
 import { applyGrowth } from '../../src/studies/choose/grown-data.ts';
@@ -87,16 +86,32 @@ describe('a separate WAL volume', () => {
 });
 
 describe('the recommendation', () => {
-  test('has the cores for the bad end of the error range, and leads the report', async () => {
+  test('keeps half of its CPU spare, and leads the report', async () => {
     const sizing = await search({ slo: 'latency.p99 < 1s' }, { demands: { app: busy(1.5) } });
     expect(sizing.winner.choice.instance).toBe('m7g.large');
     expect(sizing.winner.objection.kind).toBe('margin');
     const { choice, margin, scenario: written } = sizing.recommended;
     expect(choice.instance).toBe('m7g.xlarge');
-    expect(margin.load.cpu).toBeCloseTo((1.5 * publishedError('remote-client').high) / 4, 3);
+    expect(margin.load.cpu).toBeCloseTo(1.5 / 4, 3);
+    expect(margin.cpuSlowdown).toBe(1);
     expect(written.hardware.db.instance).toBe('m7g.xlarge');
-    expect(written.hardware.db.speed).toBeUndefined();
     expect(textOf(sizing)).toMatch(/★ recommended: .*m7g\.xlarge.*cheapest that .*m7g\.large/);
+  });
+
+  test('is never saturated, even without the margin', async () => {
+    const sizing = await search({ slo: 'latency.p99 < 1s' }, { demands: { app: busy(0.93) } });
+    expect(sizing.winner.choice.instance).toBe('m7g.large');
+    expect(sizing.candidates[0].reason).toBe('misses a sustainable load');
+  });
+
+  test('warns of a stated limit that lies within its error range', async () => {
+    const sized = (slo) => search({ slo }, { demands: { app: busy(0.1) } });
+    const lax = await sized('latency.p99 < 1s');
+    const { value, high } = lax.recommended.ranges.figures.find((f) => f.metric === 'latency.p99');
+    const below = async (seconds) => codesOf(await sized(`latency.p99 < ${1000 * seconds}ms`));
+    expect(high).toBeGreaterThan(1.5 * value);
+    expect(await below(0.95 * high)).toContain('within-error');
+    expect(await below(1.05 * high)).not.toContain('within-error');
   });
 
   test('gives the CPU the same error on large data', async () => {
@@ -228,23 +243,23 @@ describe('confirmation', () => {
   const demands = { app: busy(0.001) };
   const isSmallest = (run) => machineOf({ run }).cores === 1;
 
-  test('rejects a candidate that is slow only in the steady state', async () => {
+  test('rejects a candidate near its limit that misses it in the steady state', async () => {
     const isSteady = (run) => run.scenario.servers.get('pg1').start.isSteady;
-    const factor = (run) => (isSmallest(run) && isSteady(run) ? 10 : 1);
+    const factor = (run) => (isSmallest(run) ? (isSteady(run) ? 10 : 2.1) : 1);
     const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands, factor });
     expect(sizing.winner.choice.instance).toBe('m7g.large');
-    expect(sizing.winner.confirmation).toMatchObject({ cycleShare: 1, seeds: [1, 2] });
+    expect(sizing.winner.confirmation).toMatchObject({ seeds: [1] });
     expect(sizing.warnings.join()).toMatch(/on m7g.medium.*fails amid its checkpoints/);
   });
 
-  test('says when the margin is within the noise, and recommends another', async () => {
+  test('takes the majority of seeds, and says that the limit is within the noise', async () => {
     const factor = (run, seed) => (isSmallest(run) ? [2.4, 2.3, 2.6][seed - 1] : 1);
     const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands, factor });
     expect(sizing.winner.choice.instance).toBe('m7g.medium');
     expect(sizing.codedWarnings).toContainEqual(
       expect.objectContaining({ code: 'within-noise', check: 'latency.p99 < 5ms' }),
     );
-    expect(sizing.recommended.choice.instance).toBe('m7g.large');
+    expect(sizing.recommended.confirmation.seeds).toEqual([1, 2, 3]);
   });
 
   test('rejects a candidate that passes only with the first seed', async () => {

@@ -128,18 +128,16 @@ test('a backlog that grows slowly loses, however lax the latency limit', async (
   expect(sizing.winner.choice.instance).toBe('m7g.large');
 }, 300_000);
 
-test('with a slower CPU, the recommendation passes a full run and the cheapest fails', async () => {
+test('in a full run, only the recommendation has half of its CPU spare', async () => {
   const { winner, recommended, ...sizing } = await size(
     cpuBound(
       'count: 8, rate: 36/s',
       'slo: [latency.p50 < 100ms]\nsize: {instances: [m7g.medium, m7g.large], replicas: 0}',
     ),
   );
-  const slowed = (each) => {
-    const set = [`hardware.db.speed=${1 / recommended.margin.cpuSlowdown}`];
-    return simulate(loadScenario(winnerText(sizing, each), { set }).runs[0]).verdict;
-  };
-  expect([slowed(winner), slowed(recommended)]).toEqual(['failed', 'held']);
+  const isSpare = (each) =>
+    simulate(runOf(winnerText(sizing, each))).metrics['servers.pg1.cpu.utilization'] < 0.5;
+  expect([isSpare(winner), isSpare(recommended)]).toEqual([false, true]);
 }, 300_000);
 
 test('a varying load is sized for its peak, with and without pruning', async () => {
@@ -187,7 +185,7 @@ size: {instances: [m7g.medium], disks: [gp3], replicas: 1}`;
   for (const name of ['cost.zone_traffic', 'cost.per_million_transactions'])
     expect(Math.abs(faulty[name] / calm[name] - 1), name).toBeLessThan(0.1);
   const { current, winner } = await size(text);
-  expect(current.monthly).toBe(faulty['cost.monthly']);
+  expect(current.monthly).toBe(calm['cost.monthly']);
   expect(faulty['latency.p99']).toBeGreaterThan(10 * calm['latency.p99']);
   expect(winner.load.latencyP99).toBeLessThan(2 * calm['latency.p99']);
 }, 300_000);

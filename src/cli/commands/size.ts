@@ -38,8 +38,8 @@ export function addSize(program: Command, io: Io, finish: (status: ExitStatus) =
     .description(
       'Tries instance types, disks, numbers of replicas, pool sizes, levels of ' +
         'synchronous_commit and kinds of storage, to find those that pass the checks under ' +
-        '`slo`. It recommends the cheapest that also leaves a margin for growth and for the ' +
-        "model's error, and writes that one as a scenario.",
+        '`slo`. It recommends the cheapest that also has spare capacity and room for growth, ' +
+        'and writes that one as a scenario.',
     )
     .argument('<file>', 'a scenario file, or the name of a bundled scenario')
     .option('--variant <name>', 'use this variant of the scenario')

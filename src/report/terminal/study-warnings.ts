@@ -10,6 +10,7 @@ const NEVER_COUNTED: readonly Warning['code'][] = [
   'assumed-value',
   'undecided',
   'within-noise',
+  'within-error',
   'missed-expectation',
   'unconfirmed',
 ];

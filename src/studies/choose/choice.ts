@@ -54,13 +54,12 @@ export interface LoadFigures {
 /**
  * Why a candidate is not recommended:
  *
- * - `margin`: it misses a requirement with a slower CPU and the later data, or is predicted to;
- * - `noise`: its margin is within the differences between seeds;
+ * - `margin`: it is too busy or misses a requirement, today or later, or is predicted to;
  * - `burstable`: it spends too many CPU credits over the day;
  * - `disk`: its disk is full before the end of `growth_days`.
  */
 export interface Objection {
-  readonly kind: 'margin' | 'noise' | 'burstable' | 'disk';
+  readonly kind: 'margin' | 'burstable' | 'disk';
   readonly text: string;
   /** The checks that it missed, which `text` quotes. */
   readonly missed: readonly ComparisonResult[];

@@ -1,158 +1,142 @@
-/** Prepares a search: its requirements, and the runs from which each candidate's runs derive. */
+/** Prepares a search: its requirements, and the workload that all its reviews share. */
 
 import { CannotWire } from '../../components/wiring/rules.ts';
 import type { Values } from '../../components/wiring/values.ts';
-import { SATURATED } from '../../measure/utilization/resources.ts';
 import { scopeOf } from '../../run/check-scope.ts';
-import { requirementsOf } from '../../run/requirements.ts';
 import { overAllClients } from '../../scenario/checks/concerns.ts';
 import type { Comparison } from '../../scenario/checks/expression.ts';
 import { loadVaries, meanLoad, peakLoad, spansDay } from '../../scenario/offered-load.ts';
 import type { SizeSection } from '../../scenario/schema/size.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
-import type { Baseline } from '../baseline/baseline.ts';
+import { type Baseline, OF_THE_FILE, type Peak } from '../baseline/baseline.ts';
 import { calibratedBy, demandAt } from '../estimate/calibration.ts';
 import type { Demand } from '../estimate/demand.ts';
 import type { Estimate } from '../estimate/estimate.ts';
 import { topologyFrom } from '../estimate/topology.ts';
 import { deriveOrThrow, prepare } from '../experiments/executor.ts';
-import { comparisonsOf, impliedChecks } from '../review/implied.ts';
+import { type Clock, withEveryJob } from '../review/every-job.ts';
+import { impliedBy } from '../review/implied.ts';
 import { costOfWhole, MOST_WHOLE_WORK } from '../review/jobs.ts';
-import { type Margin, marginFor } from '../review/margin.ts';
+import { type Margin, marginFor, USUAL_CPU_TARGET } from '../review/margin.ts';
+import type { KnownWorkload } from '../review/options.ts';
+import { measureBaseline } from '../review/screen.ts';
 import { sizeSectionOf } from '../review/size-section.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { spendCredits } from '../shortcuts/start.ts';
-import type { Changes, Derived, Sample, Simulator } from '../simulator.ts';
+import type { Changes, Derived, Simulator } from '../simulator.ts';
 import { edited, removing } from '../values.ts';
-import type { Choice, SearchRequirement } from './choice.ts';
+import type { Choice } from './choice.ts';
 import { type Current, currentOf, hardwareFor } from './current.ts';
-import { SUSTAINED, statedRequirements } from './implied.ts';
+import { statedRequirements } from './implied.ts';
 
-/** A run of the whole scenario is at least this many times as long as a screening run. */
-const CONFIRMATION_FACTOR = 4;
+/** The saved scenario is at least this many times as long as a window. */
+const LEAST_WINDOWS = 4;
 /** A scenario with more transactions than this is not run whole at its own load. */
 const MOST_TRANSACTIONS = 400_000;
 /** The default latency limit, as a multiple of the p99 of the scenario as written. */
 const LATENCY_FACTOR = 2;
 
-/** One peak of the load, held constant. */
-export interface PlannedPeak {
-  /** The scenario as written at this load, and the same shortened for screening. */
-  readonly frozen: Run;
-  readonly screening: Run;
-  /** The screening run of the scenario as written, with the checks that it has. */
-  readonly baseline: Sample;
-  /** The demand of this load, and the corrected estimate of `baseline`. */
+/** A peak of the scenario as written, with its demand and the corrected estimate of its window. */
+export interface PlannedPeak extends Peak {
   readonly demand: Demand;
   readonly estimate: Estimate;
-  /** The transactions that a screening run is meant to measure. */
-  readonly transactions: number;
-  /** The checks that only this peak's screening runs evaluate. */
-  readonly implied: readonly Comparison[];
 }
 
 export interface Plan {
   readonly simulator: Simulator;
-  readonly seed: number;
+  /** The scenario as written, at its own time of day. */
   readonly baseline: Baseline;
+  /** The peaks of all jobs. The one with the most transactions comes first. */
+  readonly peaks: readonly PlannedPeak[];
+  readonly known: KnownWorkload & Required<Pick<KnownWorkload, 'jobs' | 'implied'>>;
   readonly section: SizeSection | null;
-  /** Unless it is stated, it applies to a CPU at the bad end of the model's error. */
   readonly margin: Margin;
   readonly current: Current;
-  readonly requirements: readonly SearchRequirement[];
-  /** The stated requirements, which are the `slo` of all runs of candidates. */
-  readonly slo: readonly Comparison[];
-  /** The peak with the most transactions comes first. */
-  readonly peaks: readonly PlannedPeak[];
-  /** The whole scenario as written, lengthened if it is too short to confirm anything. */
+  /** The scenario that each candidate changes, and that is then reviewed and saved. */
   readonly whole: Run;
-  /** Whether runs at the peaks cannot stand for `whole`, and whether it is too long to run. */
-  readonly needsWhole: boolean;
-  readonly isShortened: boolean;
-  readonly hasFaults: boolean;
-  readonly isVarying: boolean;
+  /** Its checks, and the text of the one that was assumed, if any. */
+  readonly slo: readonly Comparison[];
+  readonly defaultLimit: string | null;
+  /** Whether a confirmation runs `whole` without faults. */
+  readonly wholeRun: 'needless' | 'needed' | 'too long';
   /** Gives `values`, which have the hardware of `choice`, its topology. May throw `CannotWire`. */
   build(values: Values, choice: Choice): void;
 }
 
 /** Returns the plan for the scenario's own topology. Throws `CannotStudy`. */
-export async function planSearch(baseline: Baseline, simulator: Simulator): Promise<Plan> {
+export async function planSearch(given: Run, simulator: Simulator, seed: number): Promise<Plan> {
   const derive = (from: Run, changes: Changes) => deriveOrThrow(simulator, from, changes);
-  const { run, seed } = baseline;
-  const { scenario, values } = run;
+  const measure = (each: Run) => measureBaseline(each, simulator, seed);
+  const baseline = await measure(given);
+  const { baseline: all, clocks, open } = await withEveryJob(baseline, simulator, measure);
+  const { scenario, values } = given;
   const section = sizeSectionOf(values);
-  const [first] = baseline.peaks;
-  const own = scenario.slo;
-  const stated = statedRequirements(
-    scenario,
-    baseline.peaks.map(({ result }) => result),
-    LATENCY_FACTOR,
-  );
+  const results = all.peaks.map(({ result }) => result);
+  const stated = statedRequirements(scenario, results, LATENCY_FACTOR);
+  const defaultLimit = stated.find(({ origin }) => origin === 'default')?.text ?? null;
   const slo = stated.map(({ text }) => text);
-  const isFixed = scenario.faults.length > 0 || own.some((check) => scopeOf(check) === 'duration');
-  const { count, work } = costOfWhole(baseline);
-  const times = isFixed ? {} : lengthened(run, first!.run);
-  const start = edited(run, spendCredits);
-  const whole = await derive(run, { ...removing(run, ['size']), ...start, ...times, seed, slo });
-  const withDefault = slo.length > own.length ? { slo } : {};
-  const meanShare = meanShareOf(run);
+  const limited = (run: Run) => derive(run, defaultLimit === null ? {} : { slo });
+
+  const meanShare = meanShareOf(given);
   const peaks: PlannedPeak[] = [];
-  for (const peak of baseline.peaks) {
-    const demand = { ...(await demandAt(baseline, peak, simulator)), meanShare };
-    peaks.push({
-      frozen: await derive(peak.frozen, withDefault),
-      screening: await derive(peak.run, withDefault),
-      baseline: peak,
-      demand,
-      estimate: calibratedBy(peak, demand, topologyFrom(peak.run)),
-      transactions: peak.length.transactions,
-      implied: comparisonsOf(impliedChecks(own, peak.run.scenario, peak.result)),
-    });
+  for (const peak of all.peaks) {
+    const demand = { ...(await demandAt(all, peak, simulator)), meanShare };
+    const estimate = calibratedBy(peak, demand, topologyFrom(peak.run));
+    const [frozen, run] = [await limited(peak.frozen), await limited(peak.run)];
+    peaks.push({ ...peak, frozen, run, demand, estimate });
   }
-  const implied = new Set(peaks.flatMap((peak) => peak.implied.map(({ text }) => text)));
-  const listed = (origin: 'drill' | 'implied') => (text: string) => ({
-    text,
-    origin,
-    isAboutFailure: false,
+
+  const hasTotals = scenario.slo.some((check) => scopeOf(check) === 'duration');
+  const { max_utilization } = (values['size'] ?? {}) as Values;
+  const whole = await derive(given, {
+    ...removing(given, [...OF_THE_FILE, 'size']),
+    ...(max_utilization !== undefined && { size: { max_utilization } }),
+    ...edited(given, spendCredits),
+    ...(!hasTotals && scenario.faults.length === 0 && lengthened(given, baseline)),
+    seed,
+    slo,
   });
+  const moved: Clock[] = [];
+  for (const [i, clock] of clocks.entries())
+    moved.push(i === 0 ? clock : { ...clock, run: await limited(clock.run) });
   return {
     simulator,
-    seed,
     baseline,
     peaks,
-    whole,
+    known: { ...all, peaks, jobs: { clocks: moved, open }, implied: all.peaks.map(impliedBy) },
     section,
-    margin: marginFor(section, SATURATED),
-    current: currentOf(baseline),
-    requirements: [
-      ...stated,
-      ...requirementsOf({ ...scenario, slo: [] }).map(({ text }) => listed('drill')(text)),
-      ...[...implied, SUSTAINED].map(listed('implied')),
-    ],
+    margin: marginFor(section, USUAL_CPU_TARGET),
+    current: currentOf({ ...baseline, run: given }),
+    whole,
     slo: whole.scenario.slo.map((check) => overAllClients(check, scenario.workload.clients)),
-    needsWhole:
-      isFixed ||
-      hasScheduledEvents(scenario) ||
-      loadVaries(scenario) ||
-      startsCold(run) ||
-      scenario.invariants.length > 0,
-    isShortened: !isFixed && (count > MOST_TRANSACTIONS || work > MOST_WHOLE_WORK),
-    hasFaults: scenario.faults.length > 0,
-    isVarying: loadVaries(scenario),
+    defaultLimit,
+    wholeRun: wholeRunOf(given, baseline, hasTotals),
     build: () => {},
   };
 }
 
+/** A review runs a scenario with faults or jobs whole without being asked. */
+function wholeRunOf(run: Run, baseline: Baseline, hasTotals: boolean): Plan['wholeRun'] {
+  const { scenario } = run;
+  if (scenario.faults.length > 0) return 'needless';
+  if (hasTotals) return 'needed';
+  const isVarying = loadVaries(scenario) && !hasScheduledEvents(scenario);
+  if (!isVarying && !startsCold(run) && scenario.invariants.length === 0) return 'needless';
+  const { count, work } = costOfWhole(baseline);
+  return count > MOST_TRANSACTIONS || work > MOST_WHOLE_WORK ? 'too long' : 'needed';
+}
+
 /**
  * Returns the times of the whole scenario at a constant load. A scenario without a warm-up, such as
- * an import, gets that of `window` unless it starts cold: a slow first second can decide its p99.
+ * an import, gets that of its window unless it starts cold: a slow first second can decide its p99.
  */
-function lengthened(run: Run, { scenario: window }: Run): Changes {
+function lengthened(run: Run, { peaks }: Baseline): Changes {
   const { scenario } = run;
   if (loadVaries(scenario)) return {};
+  const window = peaks[0]!.run.scenario;
   const warmup = scenario.warmup === 0 && !startsCold(run) ? window.warmup : scenario.warmup;
-  const least = warmup + CONFIRMATION_FACTOR * (window.duration - window.warmup);
+  const least = warmup + LEAST_WINDOWS * (window.duration - window.warmup);
   return {
     ...(warmup !== scenario.warmup && { warmup: writeDuration(warmup) }),
     ...(scenario.duration < least && { duration: writeDuration(least) }),

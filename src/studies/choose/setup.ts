@@ -15,7 +15,6 @@ import { type Choice, topologyOf } from './choice.ts';
 import { hostingFor } from './current.ts';
 import { withOffer, withOfferFor } from './machines.ts';
 import { deriveChoice, type Plan } from './plan.ts';
-import { sizesOf } from './resizing.ts';
 
 /** A choice as the estimator sees it. */
 export interface Setup {
@@ -53,14 +52,14 @@ export class Setups {
       const setup = { ...model.setup, scenario, machine: machineOf(scenario, server) };
       if (isClearlySold(plan, choice, setup, model.run)) return setup;
     }
-    const derived = await deriveChoice(plan, plan.peaks[0]!.screening, choice);
+    const derived = await deriveChoice(plan, plan.peaks[0]!.run, choice);
     if (!derived.ok) return problemsText(derived.problems);
     const { run } = derived;
     const setup = {
       scenario: run.scenario,
       topology: topologyFrom(run),
       machine: machineOf(run.scenario, server),
-      isResized: autoscales(run.values) || sizesOf(run, server) !== null,
+      isResized: autoscales(run.values) || hasSizes(run.scenario, server),
     };
     if (!model) this.models.set(key, { run, setup });
     return setup;
@@ -80,4 +79,9 @@ function isClearlySold({ current }: Plan, choice: Choice, setup: Setup, model: R
   const wanted = machine.volume;
   const refusals = service?.volumes ? [] : kind.refusals(wanted);
   return refusals.length + diskObjections({ shape: machine, kind, wanted, service }).length === 0;
+}
+
+function hasSizes(scenario: Scenario, name: string): boolean {
+  const server = serverNamed(scenario, name);
+  return Boolean(serviceOf(scenario, server)?.sizes?.(server, scenario));
 }

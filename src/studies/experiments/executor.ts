@@ -14,7 +14,7 @@ import {
 } from '../simulator.ts';
 import { edited } from '../values.ts';
 import type { Arrangement, Experiment, Instrument, PreparedRun, Shortcut } from './experiment.ts';
-import { applyHardware, slowDown } from './hardware.ts';
+import { applyHardware } from './hardware.ts';
 import { weighed } from './rare-events.ts';
 
 function shortcutsOf({ shortcuts = [] }: PreparedRun): readonly Shortcut[] {
@@ -52,14 +52,13 @@ function ownShortcuts({ start, shortcuts = [] }: Arrangement): readonly Shortcut
 }
 
 function changesOf(arrangement: Arrangement): Changes {
-  const { run, load, hardware, cpuSlowdown, changes } = arrangement;
+  const { run, load, hardware, changes } = arrangement;
   const shortcuts = ownShortcuts(arrangement);
   const editing = [arrangement, ...shortcuts].filter(({ edit }) => edit);
   const edits =
-    (hardware || cpuSlowdown || editing.length > 0) &&
+    (hardware || editing.length > 0) &&
     edited(run, (values) => {
       if (hardware) applyHardware(values, run, hardware);
-      if (cpuSlowdown) slowDown(values, run, cpuSlowdown);
       for (const each of editing) each.edit?.(values);
     });
   return Object.assign(

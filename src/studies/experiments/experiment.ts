@@ -20,8 +20,6 @@ export interface Arrangement {
   /** The multiple of the run's load. */
   readonly load?: number;
   readonly hardware?: Hardware;
-  /** The factor by which the CPUs of `run` become slower. */
-  readonly cpuSlowdown?: number;
   /** Changes the topology or the data, after the hardware has been applied. */
   edit?(values: Values): void;
   /** The state of the servers at the start, if it is not the scenario's own. */

@@ -5,7 +5,6 @@ import type { Hosting } from '../../components/wiring/rules.ts';
 import { freeName, mapAt, type Values } from '../../components/wiring/values.ts';
 import type { Instance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
-import { significant } from '../../kernel/format.ts';
 import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { primariesOf } from '../values.ts';
@@ -39,9 +38,6 @@ export interface Hardware {
   readonly entry?: OpenEntry | undefined;
 }
 
-/** The lowest `speed` that a scenario may have. */
-const SLOWEST = 0.01;
-
 /** Gives `wanted` to the servers in `values`, which are those of `run`. */
 export function applyHardware(values: Values, run: Run, wanted: Hardware): void {
   const { hosting, instance, disk, keepsCpu, entry } = wanted;
@@ -68,16 +64,6 @@ function sizeBuffers(values: Values, run: Run, names: readonly string[], instanc
   for (const { name, group } of run.scenario.servers.values()) {
     if (names.includes(name))
       mapAt(values, 'servers', group ?? name, 'postgresql')['shared_buffers'] = bytes;
-  }
-}
-
-/** Makes the CPUs of the servers in `values`, which are those of `run`, `factor` times slower. */
-export function slowDown(values: Values, run: Run, factor: number): void {
-  const { hardware, hosts, servers } = run.scenario;
-  const [first] = servers.values();
-  for (const name of serverEntries(values, run)) {
-    const { speed } = hardware.get(name) ?? hosts.get(first!.host)!.machine;
-    mapAt(values, 'hardware', name)['speed'] = Math.max(SLOWEST, significant(speed / factor, 4));
   }
 }
 

@@ -130,14 +130,11 @@ export async function confirmLoad(
   const forLimits = await typical(await cyclesAfter(others, simulator, seed, isInDoubt, stop));
 
   // A caller that knows the mean load has chosen the run to bill.
-  const isShort =
-    known?.mean === undefined &&
-    (costOfWhole(baseline).count <= SHORT_FILE.transactions ||
-      toSeconds(run.scenario.duration) <= SHORT_FILE.seconds);
+  const short = known?.mean === undefined && isShort(baseline) ? clocks : [];
   const [whole = null] = await typical(await samplesOf(simulator, stated ? [stated] : [], seed));
   const warm = await conduct(
     simulator,
-    (whole ? clocks.slice(1) : isShort ? clocks : []).map((each) => ({
+    (whole ? clocks.slice(1) : short).map((each) => ({
       run: each.run,
       seed,
       start: warmStart(false),
@@ -184,8 +181,23 @@ async function jobsOf(
   return { baseline, clocks, open: known.jobs.open };
 }
 
+function isShort(baseline: Baseline): boolean {
+  return (
+    costOfWhole(baseline).count <= SHORT_FILE.transactions ||
+    toSeconds(baseline.run.scenario.duration) <= SHORT_FILE.seconds
+  );
+}
+
+/** Makes only the run by which a confirmation bills a scenario; null if it is the first window. */
+export function runForBill(baseline: Baseline, simulator: Simulator): Promise<Sample | null> {
+  const { run, seed } = baseline;
+  return isShort(baseline)
+    ? conductOne(simulator, { run, seed, start: warmStart(false) })
+    : runMeanLoad(baseline, simulator, undefined);
+}
+
 /** Returns null if the first peak has the mean load, or if the server's speed sets the load. */
-export async function runMeanLoad(
+async function runMeanLoad(
   baseline: Baseline,
   simulator: Simulator,
   known: KnownWorkload | undefined,

@@ -47,14 +47,17 @@ export function peakTarget(margin: Margin, credits: CpuCredits | undefined, mean
   return Math.min(margin.cpu, (margin.credits ?? margin.cpu) * breakEvenPeak(credits, meanShare));
 }
 
+export function allowedUtilization(margin: Margin, kind: Resource['kind']): number {
+  return kind === 'cpu' || kind === 'disk' ? margin[kind] : Math.max(margin.disk, SAFE_UTILIZATION);
+}
+
 /** Returns the resources that are busier than the margin allows. */
 export function excessesOver(
   margin: Margin,
   { resources }: { resources: readonly Omit<EstimatedResource, 'capacityShare'>[] },
 ): Shortfall[] {
   return resources.flatMap(({ kind, name, utilization, isCredits }): Shortfall[] => {
-    const usual =
-      kind === 'cpu' || kind === 'disk' ? margin[kind] : Math.max(margin.disk, SAFE_UTILIZATION);
+    const usual = allowedUtilization(margin, kind);
     const most = isCredits ? (margin.credits ?? usual) : usual;
     if (utilization < Math.min(1, most + (margin.isStated ? 0 : ROUNDING))) return [];
     const state = utilization < 1 ? `${formatPercent(utilization)} busy` : 'saturated';

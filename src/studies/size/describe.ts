@@ -5,6 +5,7 @@ import { hostingOf, rulesIn } from '../../components/wiring/catalog.ts';
 import { addedSafeguards } from '../../components/wiring/failover.ts';
 import { remove, type Values } from '../../components/wiring/values.ts';
 import { MIB } from '../../hardware/sizes.ts';
+import { read } from '../../measure/reading.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { Machine } from '../../scenario/model.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
@@ -16,6 +17,9 @@ import { type Current, hasDisk, poolsOf } from '../choose/current.ts';
 import { standbysText } from '../choose/labels.ts';
 import { copyOf } from '../values.ts';
 import { isAboutFailure } from '../verdicts/judge.ts';
+
+/** A group with fewer requests in a window may have none in a run of the saved scenario. */
+const FEWEST_REQUESTS = 5;
 
 export function shoppingList(choice: Choice, run: Run, current: Current): string[] {
   const { servers } = run.scenario;
@@ -66,8 +70,13 @@ export function winnerScenario(run: Run, result: RunResult, name: string, label:
   const areMet = (result.slo ?? []).map(
     ({ holds, basis }) => holds || basis === 'before-write-back' || basis === 'gap',
   );
+  const isRare = [...run.scenario.workload.clients.keys()].some(
+    (group) => read(result.metrics).amount(`clients.${group}.latency.count`) < FEWEST_REQUESTS,
+  );
   const slo = run.scenario.slo
-    .filter((check, index) => areMet[index] || !(hasFaults || isAboutFailure(check)))
+    .filter((check, index) =>
+      hasFaults ? areMet[index] : !isAboutFailure(check) || (areMet[index] && !isRare),
+    )
     .map(({ text }) => text);
   const invariants = ((run.values['invariants'] ?? []) as unknown[]).filter((_, index) => {
     const { verdict, gaps } = result.invariants[index] ?? {};

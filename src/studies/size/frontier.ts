@@ -3,15 +3,15 @@
 import { serviceNamed } from '../../components/services/catalog.ts';
 import { MINUTE } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
-import { judgeAvailability } from '../choose/availability.ts';
-import { type Candidate, setupOf } from '../choose/candidate.ts';
-import { loadFigures } from '../choose/checks.ts';
+import { byFixedCharges, type Candidate, candidatesOf, setupOf } from '../choose/candidate.ts';
 import type { Choice } from '../choose/choice.ts';
 import { topologyOf } from '../choose/choice.ts';
-import type { Evaluator } from '../choose/evaluator.ts';
-import { candidatesOf } from '../choose/pricing.ts';
+import { limitsAvailability, limitsFailures, type Reviews } from '../choose/reviews.ts';
+import { openOf } from '../choose/search.ts';
+import type { Search } from '../choose/standing.ts';
 import type { OptionalPhase } from '../experiments/work-meter.ts';
 import type { Sample } from '../simulator.ts';
+import { loadFigures } from './figures.ts';
 import type { SizedCandidate } from './result.ts';
 
 /** Latencies and downtimes that differ by less than this factor always count as equal. */
@@ -25,51 +25,46 @@ const MOST_TOPOLOGIES = 8;
  * names of the groups that the phase's limit left out.
  */
 export async function sampleFrontier(
-  evaluator: Evaluator,
+  search: Search,
   lead: Candidate,
   phase: OptionalPhase,
 ): Promise<string[]> {
-  const standby = await addStandby(evaluator, lead);
-  const topologies = otherTopologies(evaluator, lead).filter((each) => each !== standby);
-  const { plan, needsFailure } = evaluator;
-  const isTelling = (each: Candidate) => needsFailure || plan.hasFaults || mayBeat(each, lead);
+  const { today } = search;
+  const standby = await addStandby(search, lead);
+  const topologies = otherTopologies(search, lead).filter((each) => each !== standby);
+  const isTelling = (each: Candidate) => limitsFailures(today.plan) || mayBeat(today, each, lead);
   const getsFailure = (each: Candidate) =>
-    each === standby || (topologies.includes(each) && each.status === null && isTelling(each));
+    limitsAvailability(today.plan) || (topologies.includes(each) && isTelling(each));
   const groups = {
     'a standby': standby ? [standby] : [],
-    'faster hardware': upgradesOf(evaluator, lead),
+    'faster hardware': upgradesOf(search, lead),
     'other topologies': topologies,
   };
   const leftOut: string[] = [];
   for (const [name, group] of Object.entries(groups)) {
-    const fresh = group.filter(({ screened }) => !screened);
+    const fresh = group.filter((each) => !today.done.has(each));
     const outcome = await phase.attempt(async () => {
-      await evaluator.screen(group);
-      await evaluator.runFailures(group.filter(getsFailure));
-      await judgeAvailability(evaluator, evaluator.open);
+      await today.ask(group, 'screen');
+      const failed = openOf(search, group).filter(getsFailure);
+      await today.ask(standby && group.includes(standby) ? group : failed, 'fail');
     });
     if (outcome !== null) continue;
     leftOut.push(name);
-    for (const each of fresh.filter(({ status }) => status === null)) discardRuns(each);
+    // A candidate that had only some of its runs must not seem to pass.
+    for (const each of openOf(search, fresh)) today.done.delete(each);
   }
   return leftOut;
-}
-
-/** Keeps a candidate that had only some of its runs from seeming to pass. */
-function discardRuns(candidate: Candidate): void {
-  delete candidate.screened;
-  delete candidate.failure;
-  delete candidate.confirmed;
 }
 
 /**
  * Whether a screened candidate may reach the frontier beside `lead`. A single server that waits
  * minutes for a new host recovers no sooner than another, so it must be cheaper or faster.
  */
-function mayBeat({ choice, screened }: Candidate, lead: Candidate): boolean {
+function mayBeat({ done }: Reviews, candidate: Candidate, lead: Candidate): boolean {
+  const { choice } = candidate;
   const isSingle = choice.replicas + lead.choice.replicas === 0 && !isReplacedQuickly(choice);
   if (!isSingle || choice.commit !== lead.choice.commit) return true;
-  const [own, other] = [loadFigures(screened!), loadFigures(lead.screened!)];
+  const [own, other] = [loadFigures(done.get(candidate)!), loadFigures(done.get(lead)!)];
   const isCheaper = (own.monthly ?? Infinity) < (other.monthly ?? 0);
   return isCheaper || SAME * (own.latencyP99 ?? Infinity) < (other.latencyP99 ?? 0);
 }
@@ -79,17 +74,17 @@ function isReplacedQuickly({ storage }: Choice): boolean {
 }
 
 /** Returns the cheapest hardware for each step of clearly lower estimated latency. */
-function upgradesOf(evaluator: Evaluator, lead: Candidate): Candidate[] {
+function upgradesOf(search: Search, lead: Candidate): Candidate[] {
   const p99SecondsOn = (each: Candidate) =>
     Math.max(
-      ...evaluator.forecasts
+      ...search.today.forecasts
         .inPlaceOf(lead, each)
         .map(({ estimate }) => estimate.latency.all?.p99 ?? 0),
     );
   const upgrades: Candidate[] = [];
   let bestSeconds = p99SecondsOn(lead);
-  for (const candidate of evaluator.relativesOf(lead)) {
-    if (candidate.status !== null || candidate.fixed! <= lead.fixed!) continue;
+  for (const candidate of openOf(search)) {
+    if (topologyOf(candidate) !== topologyOf(lead) || candidate.fixed! <= lead.fixed!) continue;
     const seconds = p99SecondsOn(candidate);
     if (seconds * SAME ** 2 >= bestSeconds) continue;
     bestSeconds = seconds;
@@ -99,13 +94,13 @@ function upgradesOf(evaluator: Evaluator, lead: Candidate): Candidate[] {
 }
 
 /** Returns, for each topology that has not carried the load, hardware that is as good as `lead`. */
-function otherTopologies(evaluator: Evaluator, lead: Candidate): Candidate[] {
+function otherTopologies(search: Search, lead: Candidate): Candidate[] {
   const machine = (each: Candidate) => setupOf(each).machine;
   const isEnough = (each: Candidate) =>
     machine(each).cores >= machine(lead).cores &&
     machine(each).memoryBytes >= machine(lead).memoryBytes &&
     (each.choice.disk === null || each.choice.disk.kind === lead.choice.disk?.kind);
-  const others = evaluator.open.filter((each) => topologyOf(each) !== topologyOf(lead));
+  const others = openOf(search).filter((each) => topologyOf(each) !== topologyOf(lead));
   return [...new Set(others.map(topologyOf))].slice(0, MOST_TOPOLOGIES).map((topology) => {
     const own = others.filter((each) => topologyOf(each) === topology);
     return own.find(isEnough) ?? own.at(-1)!;
@@ -116,8 +111,9 @@ function otherTopologies(evaluator: Evaluator, lead: Candidate): Candidate[] {
  * Adds `lead` with a synchronous standby and failover to the candidates, unless some have standbys
  * or `size.replicas` rules them out. A service that replaces a host in seconds needs no standby.
  */
-async function addStandby(evaluator: Evaluator, lead: Candidate): Promise<Candidate | undefined> {
-  const { plan, candidates } = evaluator;
+async function addStandby(search: Search, lead: Candidate): Promise<Candidate | undefined> {
+  const { today, candidates } = search;
+  const { plan } = today;
   const { storage, commit } = lead.choice;
   const hasStandbys = candidates.some(({ choice }) => choice.replicas > 0);
   const isOpen = plan.current.isOneCluster && plan.section?.replicas === undefined;
@@ -130,8 +126,9 @@ async function addStandby(evaluator: Evaluator, lead: Candidate): Promise<Candid
     failover: true,
   };
   const [added] = await candidatesOf(plan, [choice]);
-  if (added!.status !== null) return undefined;
-  evaluator.add(added!);
+  if (!added || added.exclusion) return undefined;
+  candidates.push(added);
+  candidates.sort(byFixedCharges);
   return added;
 }
 

@@ -3,7 +3,6 @@ import { CannotWire } from '../../components/wiring/rules.ts';
 import { ACTIVE_SHARE } from '../../components/workloads/values.ts';
 import { assumptionsIn } from '../../scenario/assumptions/stored.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { baselineOf } from '../baseline/baseline.ts';
 import type { Current } from '../choose/current.ts';
 import { limitsDowntime, limitsLoss } from '../choose/implied.ts';
 import { type Plan, planSearch } from '../choose/plan.ts';
@@ -12,8 +11,7 @@ import { applyTopology, objectionTo } from './topology.ts';
 
 /** Throws `CannotStudy` if the scenario cannot be shortened. */
 export async function planSizing(run: Run, simulator: Simulator, seed: number): Promise<Plan> {
-  const baseline = await baselineOf(run, simulator, { seed, keepsFaults: true });
-  const plan = await planSearch(baseline, simulator);
+  const plan = await planSearch(run, simulator, seed);
   const { current, section } = plan;
   const { scenario } = run;
   const needsFailover =

@@ -6,16 +6,16 @@ import { figureRanges, rangeBasis } from '../../run/ranges.ts';
 import { sloMetrics } from '../../run/time-shares.ts';
 import type { Candidate } from '../choose/candidate.ts';
 import { hasOwnPace } from '../choose/implied.ts';
-import type { Plan } from '../choose/plan.ts';
+import { labelOf } from '../choose/labels.ts';
+import type { Reviewed, Reviews } from '../choose/reviews.ts';
 import type { Sample } from '../simulator.ts';
 import { withWriteBack } from '../verdicts/utilization.ts';
-import type { SizedCandidate } from './result.ts';
+import { loadFigures } from './figures.ts';
 
 /** Returns the ranges of a screened candidate's figures, in its run with the highest p99. */
-export function rangesOf(plan: Plan, { screened, confirmed }: Candidate): Ranges {
+export function rangesOf({ run: whole, runs: { loaded } }: Reviewed): Ranges {
   const p99 = ({ result }: Sample) => read(result.metrics).value('latency.p99') ?? -1;
-  const samples = plan.hasFaults ? screened! : (confirmed ?? screened!);
-  const { run, result } = samples.reduce((worst, each) => (p99(each) > p99(worst) ? each : worst));
+  const { run, result } = loaded.reduce((worst, each) => (p99(each) > p99(worst) ? each : worst));
   const { scenario } = run;
   const metrics = withWriteBack(result);
   const basis = rangeBasis(scenario, metrics);
@@ -23,7 +23,7 @@ export function rangesOf(plan: Plan, { screened, confirmed }: Candidate): Ranges
     ...(hasOwnPace(scenario) ? ['throughput.tps'] : []),
     ...(basis.regime === 'large-data' ? [`servers.${basis.server}.disk.utilization`] : []),
     'latency.p99',
-    ...sloMetrics(plan.whole.scenario),
+    ...sloMetrics(whole.scenario),
   ];
   return { ...basis, figures: figureRanges(scenario, { ...result, metrics }, basis, names) };
 }
@@ -33,25 +33,22 @@ export function rangesOf(plan: Plan, { screened, confirmed }: Candidate): Ranges
  * utilization under the same arrivals, and by throughput in a closed loop.
  */
 export function closeCandidates(
-  plan: Plan,
-  lead: readonly [Candidate, SizedCandidate],
-  rivals: readonly (readonly [Candidate, SizedCandidate])[],
+  { plan, done }: Reviews,
+  lead: Candidate,
+  rivals: readonly Candidate[],
 ): CloseCall[] {
   const figure = hasOwnPace(plan.whole.scenario) ? 'throughput' : 'cpu';
-  const designOf = ([candidate, { label, load }]: typeof lead): Design => {
-    const basis = rangesOf(plan, candidate);
-    const value = (figure === 'cpu' ? load!.cpu : load!.tps) ?? 0;
+  const designOf = (candidate: Candidate): Design => {
+    const reviewed = done.get(candidate)!;
+    const [basis, load] = [rangesOf(reviewed), loadFigures(reviewed)];
+    const value = (figure === 'cpu' ? load.cpu : load.tps) ?? 0;
     const shares = basis.figures.find(({ metric }) => metric === 'throughput.tps')?.shares;
-    return { name: label, value, basis, shares };
+    return { name: labelOf(candidate.choice, plan.current), value, basis, shares };
   };
   const own = designOf(lead);
-  const { instance, storage } = lead[0].choice;
-  // A machine that fails through a job or a vacuum is no close call, however alike its CPU is.
+  const { instance, storage } = lead.choice;
   return rivals
-    .filter(([{ events = [] }]) => events.length === 0)
-    .filter(
-      ([{ screened, choice }]) =>
-        screened && (choice.instance !== instance || choice.storage !== storage),
-    )
+    .filter((each) => done.has(each))
+    .filter(({ choice }) => choice.instance !== instance || choice.storage !== storage)
     .flatMap((rival) => closeCall(figure, own, designOf(rival)) ?? []);
 }

@@ -14,7 +14,6 @@ import type {
   SearchRequirement,
   Status,
 } from '../choose/choice.ts';
-import type { Burstable } from '../choose/recommend.ts';
 import type { LeftOut } from '../experiments/work-meter.ts';
 import type { Availability } from '../failover/availability.ts';
 import type { Judgement } from '../verdicts/judge.ts';
@@ -72,13 +71,19 @@ export interface Winner extends SizedCandidate {
   readonly scenario: Readonly<Record<string, unknown>>;
 }
 
-/** The cheapest candidate that also meets the requirements under worse conditions. */
+/** The reason for a burstable instance type, with its baseline CPU utilization. */
+export interface Burstable {
+  readonly reason: 'under-baseline' | 'listed';
+  readonly baseline: number;
+}
+
+/** The cheapest candidate that also has the margin, and meets the requirements with later data. */
 export interface Recommendation extends Winner {
   /** Its index in `candidates`. */
   readonly index: number;
-  /** The worse conditions, and the results under them. */
+  /** The later data, and the results with it. */
   readonly margin: {
-    /** The factor on all CPU times: the bad end of `cpuError`, or 1 with `max_utilization`. */
+    /** The factor on all CPU times. It is 1, except in some stored results. */
     readonly cpuSlowdown: number;
     /** The days of growth that it allows for; 0 if no candidate allows for `growth_days`. */
     readonly growthDays: number;
@@ -97,7 +102,7 @@ export interface Sizing extends Assumed, Readonly<Warned>, Readonly<Matched> {
   readonly seed: number;
   readonly isExhaustive: boolean;
   readonly requirements: readonly SearchRequirement[];
-  /** The scenario as written, in a screening run. Its bill is that of the whole scenario. */
+  /** The scenario as written, in a screening run. Its bill is that of its review. */
   readonly current: LoadFigures & {
     /** The checks of `slo` that it misses in that run. */
     readonly missed: readonly ComparisonResult[];
@@ -131,7 +136,7 @@ export interface Sizing extends Assumed, Readonly<Warned>, Readonly<Matched> {
     readonly simulated: number;
     readonly confirmed: number;
     readonly failureRuns: number;
-    /** The candidates that ran with a slower CPU. */
+    /** The candidates whose runs were held to the margin. */
     readonly marginRuns: number;
     /** The peaks of the load, at each of which every simulated candidate ran. */
     readonly peaks: number;

@@ -2,34 +2,41 @@
 
 import { toSeconds } from '../../kernel/time.ts';
 import { isPoorMatch } from '../../measure/match.ts';
+import { read } from '../../measure/reading.ts';
 import { assumedFields } from '../../run/assumptions.ts';
 import { matchField, matchWarnings } from '../../run/match-warnings.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { judgeAvailability, reopenLikely } from '../choose/availability.ts';
-import type { Candidate } from '../choose/candidate.ts';
-import { loadFigures, screeningResults } from '../choose/checks.ts';
-import type { HardwareEstimate, Status } from '../choose/choice.ts';
-import { billAsWritten } from '../choose/costs.ts';
-import { Evaluator } from '../choose/evaluator.ts';
-import { blockedByFaults } from '../choose/fault-misses.ts';
-import { likelyHardware } from '../choose/favourite.ts';
-import { candidatesOf } from '../choose/pricing.ts';
-import { type Advice, recommend } from '../choose/recommend.ts';
-import { cheapestOf, searchCheapest } from '../choose/search.ts';
+import { byFixedCharges, type Candidate, candidatesOf, setupOf } from '../choose/candidate.ts';
+import type { HardwareEstimate, LikelyHardware, Status } from '../choose/choice.ts';
+import { byCost } from '../choose/costs.ts';
+import { Forecasts, favouriteOf } from '../choose/forecasts.ts';
+import { grownTables } from '../choose/grown-data.ts';
+import { labelOf } from '../choose/labels.ts';
+import { GROWTH_DAYS } from '../choose/offers.ts';
+import type { Plan } from '../choose/plan.ts';
+import { limitsAvailability, Reviews } from '../choose/reviews.ts';
+import { openOf, searchCheapest } from '../choose/search.ts';
+import { cheapestOf, findUnfitness, type Search } from '../choose/standing.ts';
 import { meterOf, withLeftOut } from '../experiments/work-meter.ts';
 import { STANDARD_FAILURE } from '../failover/standard-failure.ts';
 import type { OnStep } from '../progress.ts';
+import { runForBill } from '../review/load.ts';
+import { review } from '../review/review.ts';
 import { CannotStudy, type Simulator } from '../simulator.ts';
 import { missedOf, undecidedOf } from '../verdicts/judge.ts';
+import { loadFigures, longestSeconds } from './figures.ts';
 import { sampleFrontier } from './frontier.ts';
 import { planSizing } from './plan.ts';
 import { closeCandidates } from './ranges.ts';
+import { type Advice, recommend } from './recommend.ts';
 import type { Sizing } from './result.ts';
 import { choicesOf, furtherChoices } from './space.ts';
 import {
+  blockedByFaults,
   frontierIndexes,
   nearestMissOf,
   recommendationOf,
+  requirementsIn,
   runnersUpOf,
   sizedCandidate,
   winnerOf,
@@ -38,6 +45,7 @@ import {
   adviceWarnings,
   assumedIn,
   decidingWarnings,
+  eventsOf,
   searchWarnings,
   winnerWarnings,
 } from './warnings.ts';
@@ -78,115 +86,149 @@ export async function findSize(
     throw new CannotStudy([run.locate({ path: ['size'], why, atKey: true })]);
   }
   onStep('pricing', { until: 0.1, runs: 1 });
-  const evaluator = new Evaluator(plan, await candidatesOf(plan, choices), exhaustive, onStep);
+  const today = new Reviews(plan, exhaustive, onStep);
+  const candidates = await candidatesOf(plan, choices);
+  const search: Search = { candidates, today, ruledOut: new Map() };
   onEstimate?.({
-    options: [likelyHardware(run.scenario.name, evaluator)],
+    options: [likelyHardware(run.scenario.name, search)],
     ...matchField(run.scenario),
     assumed: assumedIn(run, plan),
   });
   const runs = (exhaustive ? 3 * choices.length : 15) * plan.peaks.length;
   onStep('screening', { until: 0.9, runs });
-  await searchCheapest(evaluator);
-  if (!cheapestOf(evaluator) && reopenLikely(evaluator)) await searchCheapest(evaluator);
-  if (!cheapestOf(evaluator)) {
+  await searchCheapest(search);
+  const cheapest = cheapestOf(search);
+  if (!cheapest) {
     // The nearest miss is reported with its loss and downtime, like a winner.
-    const sized = evaluator.candidates.map((each) => sizedCandidate(evaluator, each, false));
-    const miss = nearestMissOf(sized, blockedByFaults(plan, evaluator.candidates));
-    const nearest = miss ? [evaluator.candidates[sized.indexOf(miss)]!] : [];
-    await evaluator.runFailures(nearest);
-    await judgeAvailability(evaluator, nearest);
-    return resultOf(run, evaluator, null);
+    const sized = candidates.map((each) => sizedCandidate(search, each));
+    const miss = nearestMissOf(sized, blockedByFaults(today));
+    await today.ask(
+      candidates.filter((_, i) => sized[i] === miss),
+      'fail',
+    );
   }
-  if (isPoorMatch(matchField(run.scenario))) return resultOf(run, evaluator, null);
-  const advice = await adviceOf(evaluator);
-  const lead = advice.candidate ?? cheapestOf(evaluator)!;
-  await evaluator.runFailures([lead]);
-  await judgeAvailability(evaluator, evaluator.open);
-  const leftOut = await sampleFrontier(evaluator, lead, meter.openPhase(frontier || exhaustive));
-  return withLeftOut(await resultOf(run, evaluator, advice), 'frontier', leftOut);
+  const advice = cheapest && !isPoorMatch(matchField(run.scenario)) ? await adviceOf(search) : null;
+  // A candidate that was only screened must not pass without its drill.
+  const screened = openOf(search).filter((each) => today.done.has(each));
+  if (limitsAvailability(plan)) await today.ask(screened, 'fail');
+  if (!advice) return resultOf(run, search, null);
+
+  const lead = advice.candidate ?? cheapestOf(search)!;
+  await today.ask([lead], 'fail');
+  const leftOut = await sampleFrontier(search, lead, meter.openPhase(frontier || exhaustive));
+  return withLeftOut(await resultOf(run, search, advice), 'frontier', leftOut);
+}
+
+/** Describes the candidate that the estimator expects to recommend, before any has run. */
+function likelyHardware(name: string, search: Search): LikelyHardware {
+  const { plan } = search.today;
+  const days = plan.section?.growth_days ?? GROWTH_DAYS;
+  const lasting = openOf(search).filter((each) => !findUnfitness(plan, each, days));
+  const forecasts = new Forecasts(plan, grownTables(plan.current, days));
+  const likely = favouriteOf(plan, forecasts, byCost(search.today, lasting));
+  if (!likely) return { name, servers: 0, label: null, fixedMonthly: null };
+  const { scenario, isResized } = setupOf(likely);
+  return {
+    name,
+    servers: scenario.servers.size,
+    label: labelOf(likely.choice, plan.current),
+    fixedMonthly: isResized ? null : likely.fixed,
+  };
 }
 
 /** Recommends a candidate, and searches again if further instance types could be cheaper. */
-async function adviceOf(evaluator: Evaluator): Promise<Advice> {
-  const advice = await recommend(evaluator);
-  const further = advice.candidate ? furtherChoices(evaluator, advice.candidate.choice) : [];
+async function adviceOf(search: Search): Promise<Advice> {
+  const advice = await recommend(search);
+  const further = advice.candidate ? furtherChoices(search, advice.candidate.choice) : [];
   if (further.length === 0) return advice;
-  for (const each of await candidatesOf(evaluator.plan, further))
-    if (each.status === null) evaluator.add(each);
-  await searchCheapest(evaluator);
-  const second = await recommend(evaluator);
+  const priced = await candidatesOf(search.today.plan, further);
+  search.candidates.push(...priced.filter(({ fixed }) => fixed !== null));
+  search.candidates.sort(byFixedCharges);
+  await searchCheapest(search);
+  const second = await recommend(search, advice);
   return second.candidate ? second : advice;
 }
 
-async function resultOf(run: Run, evaluator: Evaluator, advice: Advice | null): Promise<Sizing> {
+/** Screens the scenario as written by the runs that it has had, and bills it as a review does. */
+async function currentOf({ whole, known, baseline, simulator }: Plan): Promise<Sizing['current']> {
+  const options = { depth: 'screen', seed: baseline.seed, recovery: false, known } as const;
+  const found = await review(whole, options, simulator);
+  const { monthly, checks } = found.review;
+  const billed = monthly === null ? null : await runForBill(baseline, simulator);
+  return {
+    ...loadFigures(found),
+    ...(billed && { monthly: read(billed.result.metrics).value('cost.monthly') }),
+    missed: missedOf(checks),
+  };
+}
+
+async function resultOf(run: Run, search: Search, advice: Advice | null): Promise<Sizing> {
   const { scenario, variant } = run;
-  const { plan, isExhaustive } = evaluator;
-  // A candidate that was only screened must not pass without its drill.
-  await judgeAvailability(evaluator, evaluator.open);
-  const best = cheapestOf(evaluator);
-  const candidates = evaluator.candidates.map((each) =>
-    sizedCandidate(evaluator, each, each === best),
+  const { today } = search;
+  const { plan, isExhaustive } = today;
+  const best = cheapestOf(search);
+  const candidates = search.candidates.map((each) =>
+    sizedCandidate(search, each, each === best, advice?.objections.get(each)),
   );
-  const sizedOf = (each: Candidate) => candidates[evaluator.candidates.indexOf(each)]!;
-  const describe = (each: Candidate) => winnerOf(evaluator, each, sizedOf(each), scenario.name);
-  const winner = best ? await describe(best) : null;
+  const sizedOf = (each: Candidate) => candidates[search.candidates.indexOf(each)]!;
+  const describe = (each: Candidate) => winnerOf(today, each, sizedOf(each), scenario.name);
+  const winner = best ? describe(best) : null;
   const advised = advice?.candidate;
-  const recommended = advised ? recommendationOf(evaluator, advice, await describe(advised)) : null;
+  const recommended = advised ? recommendationOf(search, advice, advised, describe(advised)) : null;
   const lead = advised ?? best;
-  const isUndecided = candidates.some(({ checks }) => undecidedOf(checks).length > 0);
-  const blocked = best ? [] : blockedByFaults(plan, evaluator.candidates);
+  const reviewed = lead && today.done.get(lead);
+  const isUndecided = candidates.some(
+    ({ status, checks }) => status !== 'failed' && undecidedOf(checks)[0],
+  );
+  const blocked = best ? [] : blockedByFaults(today);
   const nearestMiss = best || isUndecided ? null : nearestMissOf(candidates, blocked);
   const center = lead ? sizedOf(lead) : nearestMiss;
   const runnersUp = center ? runnersUpOf(candidates, center) : [];
-  const rivals = runnersUp.map(
-    (index) => [evaluator.candidates[index]!, candidates[index]!] as const,
-  );
-  const closeCalls = lead && advice ? closeCandidates(plan, [lead, sizedOf(lead)], rivals) : [];
+  // A machine that fails through a job or a vacuum is no close call, however alike its CPU is.
+  const rivals = runnersUp
+    .map((index) => search.candidates[index]!)
+    .filter((each) => eventsOf(search, advice, each).length === 0);
+  const closeCalls = lead && advice ? closeCandidates(today, lead, rivals) : [];
   const having = (status: Status) => candidates.filter((each) => each.status === status).length;
-  const ran = (kind: 'screened' | 'confirmed' | 'failure') =>
-    evaluator.candidates.filter((each) => each[kind]).length;
+  const runs = [...today.done.values()].map((each) => each.runs);
   return {
     scenario: scenario.name,
     variant,
-    seed: plan.seed,
+    seed: plan.baseline.seed,
     isExhaustive,
-    requirements: plan.requirements,
-    current: {
-      ...loadFigures(plan.baseline.peaks),
-      monthly: await billAsWritten(evaluator),
-      missed: missedOf(screeningResults(plan, plan.baseline.peaks)),
-    },
+    requirements: requirementsIn(plan),
+    current: await currentOf(plan),
     winner,
     recommended,
     nearestMiss,
     ...(blocked.length > 0 && { blockedByFaults: blocked }),
     runnersUp,
     ...(closeCalls.length > 0 && { closeCalls }),
-    frontier: frontierIndexes(evaluator, candidates, [best, advised]),
+    frontier: frontierIndexes(search, candidates, [best, advised]),
     candidates,
     counts: {
       candidates: candidates.length,
       unavailable: having('unavailable'),
       pruned: having('pruned'),
       costlier: having('costlier'),
-      simulated: ran('screened'),
-      confirmed: ran('confirmed'),
-      failureRuns: ran('failure'),
-      marginRuns: advice?.tried ?? 0,
+      simulated: runs.length,
+      confirmed: runs.filter(({ depth }) => depth === 'confirm').length,
+      failureRuns: runs.filter(({ faults }) => faults).length,
+      marginRuns: advice?.later.done.size ?? 0,
       peaks: plan.peaks.length,
     },
     seconds: {
-      screening: toSeconds(plan.peaks[0]!.screening.scenario.duration),
-      confirmation: toSeconds((lead?.confirmed?.[0]?.run ?? plan.whole).scenario.duration),
+      screening: toSeconds(plan.peaks[0]!.run.scenario.duration),
+      confirmation: reviewed ? longestSeconds(reviewed) : toSeconds(plan.whole.scenario.duration),
     },
-    failure: plan.hasFaults ? 'the scenario’s faults' : STANDARD_FAILURE,
+    failure: scenario.faults.length > 0 ? 'the scenario’s faults' : STANDARD_FAILURE,
     ...matchField(scenario),
     ...assumedFields(assumedIn(run, plan), [
       ...matchWarnings((lead?.setup ?? plan.whole).scenario),
       ...searchWarnings(plan, candidates),
-      ...decidingWarnings(evaluator, lead),
+      ...decidingWarnings(search, advice, lead),
       ...(winner && advice ? adviceWarnings(plan, advice, winner) : []),
-      ...(lead ? winnerWarnings(plan, recommended ?? winner!, lead) : []),
+      ...(reviewed ? winnerWarnings(plan, recommended ?? winner!, reviewed) : []),
     ]),
   };
 }

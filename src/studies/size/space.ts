@@ -9,10 +9,10 @@ import type { SizeSection } from '../../scenario/schema/size.ts';
 import type { Choice, CommitLevel, StorageKind } from '../choose/choice.ts';
 import { waitsForStandby } from '../choose/choice.ts';
 import { type Current, hasDisk } from '../choose/current.ts';
-import type { Evaluator } from '../choose/evaluator.ts';
 import { limitsDowntime, limitsLoss } from '../choose/implied.ts';
 import { candidateTypes, familyOf, findTypes, speedOf } from '../choose/instance-types.ts';
 import { GROWTH_DAYS, offersOn } from '../choose/offers.ts';
+import type { Search } from '../choose/standing.ts';
 
 /** From the least durable to the most. */
 export const COMMIT_LEVELS: readonly CommitLevel[] = [
@@ -82,10 +82,10 @@ function distinct(choices: readonly Choice[]): Choice[] {
 
 /**
  * Returns `lead` on the other current instance types that cost no more, as `compare` tries them.
- * Only a stated margin rules out enough of so many types without a run.
+ * Without a stated margin, the search for the cheapest would have to run too many of them.
  */
-export function furtherChoices({ plan, candidates }: Evaluator, lead: Choice): Choice[] {
-  const { current, section, margin } = plan;
+export function furtherChoices({ today, candidates }: Search, lead: Choice): Choice[] {
+  const { current, section, margin } = today.plan;
   const own = findInstance(lead.instance ?? '');
   if (!own || !section || !margin.isStated || !hasOnlyMargins(section)) return [];
   const hosting = hostingOf(lead.storage);

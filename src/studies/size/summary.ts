@@ -1,171 +1,166 @@
 /** Turns the state of a finished search into its result. */
 
-import { isGuessedCheck } from '../../run/judge/guessed-grouping.ts';
+import { serverConfidence } from '../../run/confidence.ts';
 import { requirementOf, requirementsOf } from '../../run/requirements.ts';
-import { lastingGaps } from '../../scenario/lint/gaps.ts';
-import { machineOf } from '../../scenario/server-machine.ts';
-import type { Candidate } from '../choose/candidate.ts';
-import {
-  failureResults,
-  impliedResults,
-  loadFigures,
-  marginResults,
-  screeningResults,
-} from '../choose/checks.ts';
-import type { LoadFigures, Status } from '../choose/choice.ts';
-import { cpuErrorOf, cpuSlowdown } from '../choose/cpu-error.ts';
-import type { Evaluator } from '../choose/evaluator.ts';
+import { type Candidate, setupOf } from '../choose/candidate.ts';
+import type { Objection, SearchRequirement, Status } from '../choose/choice.ts';
+import { SUSTAINED } from '../choose/implied.ts';
 import { labelOf } from '../choose/labels.ts';
-import { deriveChoice } from '../choose/plan.ts';
-import { type Advice, burstableOf } from '../choose/recommend.ts';
+import type { Plan } from '../choose/plan.ts';
+import type { Reviews } from '../choose/reviews.ts';
+import { isListed, outcomeOf, type Search } from '../choose/standing.ts';
 import { daysUntilFull } from '../choose/volumes.ts';
-import { invariantsOpenIn, withGaps } from '../verdicts/gaps.ts';
-import { type Judgement, judge, missedOf, setAside, withScope } from '../verdicts/judge.ts';
+import { sumOf } from '../estimate/demand.ts';
+import { p99Of } from '../review/latency.ts';
+import { judgeLoad } from '../review/load.ts';
+import { isAboutFailure, isSteady, missedOf } from '../verdicts/judge.ts';
 import { worstShortfall } from '../verdicts/noise.ts';
-import { bottleneck } from '../verdicts/utilization.ts';
+import { bottleneck, withWriteBack } from '../verdicts/utilization.ts';
 import { shoppingList, winnerScenario } from './describe.ts';
+import { confirmationOf, loadFigures, longestIn } from './figures.ts';
 import { frontierOf, p99Noise } from './frontier.ts';
 import { rangesOf } from './ranges.ts';
+import type { Advice } from './recommend.ts';
 import type { FailureFigures, Recommendation, SizedCandidate, Winner } from './result.ts';
 
 const RUNNERS_UP_PER_SIDE = 3;
 
-export function sizedCandidate(
-  evaluator: Evaluator,
-  candidate: Candidate,
-  isCheapest: boolean,
-): SizedCandidate {
-  const { choice, screened, confirmed } = candidate;
-  const status = isCheapest ? 'winner' : statusOf(evaluator, candidate);
-  const reasons: Partial<Record<Status, string>> = {
-    passed: 'meets the requirements, but is not cheaper',
-    costlier:
-      'its fixed charges alone are at least the whole bill of the cheapest candidate that passes',
-  };
-  return {
-    label: labelOf(choice, evaluator.plan.current),
-    choice,
-    status,
-    reason: reasons[status] ?? reasonOf(candidate),
-    objection: (status !== 'failed' && status !== 'pruned' && candidate.objection) || null,
-    fixedMonthly: candidate.fixed,
-    run: confirmed ? 'confirmation' : screened ? 'screening' : null,
-    load: loadOf(evaluator, candidate),
-    failure: failureOf(evaluator, candidate),
-    ...(candidate.year && { availability: candidate.year.availability }),
-    checks: checksOf(evaluator, candidate),
-  };
-}
+const REASONS: Partial<Record<Status, string>> = {
+  passed: 'meets the requirements, but is not cheaper',
+  costlier:
+    'its fixed charges alone are at least the whole bill of the cheapest candidate that passes',
+};
 
-/** Returns a candidate's figures in normal running; null if it has not run. */
-function loadOf({ plan }: Evaluator, { screened, confirmed }: Candidate): LoadFigures | null {
-  if (!screened) return null;
-  const [atPeaks, longest] = [loadFigures(screened), loadFigures(confirmed ?? screened)];
-  // A run with faults shows their outage, and a run of a varying load averages its peaks away.
-  if (plan.hasFaults) return { ...atPeaks, monthly: longest.monthly };
-  return plan.isVarying ? { ...longest, cpu: atPeaks.cpu, disk: atPeaks.disk } : longest;
-}
-
-/** A near miss that was too expensive for a longer run counts as failed. */
-function statusOf({ plan }: Evaluator, candidate: Candidate): Status {
-  if (candidate.status !== null) return candidate.status;
-  if (!candidate.screened) return 'costlier';
-  candidate.missed = missedOf(screeningResults(plan, candidate.screened));
-  return candidate.missed.length > 0 ? 'failed' : 'passed';
-}
-
-function reasonOf({ reason, missed }: Candidate): string | null {
-  if (missed.length === 0) return reason;
-  return `${reason ?? 'misses'} ${missed.map(({ text }) => text).join(' and ')}`;
-}
-
-function checksOf({ plan }: Evaluator, candidate: Candidate): Judgement[] {
-  const { screened, confirmed = [], checks = [], failure, year, missed } = candidate;
-  const guessed = plan.slo.filter((check) => isGuessedCheck(plan.whole.scenario, check));
-  const ofDrill = requirementsOf(plan.whole.scenario)
-    .filter(({ needs }) => needs === 'drill' || needs === 'survival')
-    .map((each) => withScope(judge(each, {}), each.needs));
-  const all = [
-    ...(screened ? screeningResults(plan, screened) : []),
-    ...(failure ? failureResults(plan, failure) : []),
-    ...checks,
-    ...(year?.check ? [year.check] : []),
-    ...(screened ? impliedResults(plan, screened) : []),
-    ...confirmed.flatMap(invariantsOpenIn),
-    ...missed,
-    ...(screened ? [...ofDrill, ...guessed.map(setAside)] : []),
+export function requirementsIn({ slo, whole, defaultLimit, known }: Plan): SearchRequirement[] {
+  const implied = new Set(known.implied.flatMap(({ checks }) => checks.map(({ text }) => text)));
+  const listed = (origin: 'drill' | 'implied') => (text: string) => ({
+    text,
+    origin,
+    isAboutFailure: false,
+  });
+  return [
+    ...slo.map((check): SearchRequirement => {
+      const origin = check.text === defaultLimit ? 'default' : 'slo';
+      return { text: check.text, origin, isAboutFailure: isAboutFailure(check) };
+    }),
+    ...requirementsOf({ ...whole.scenario, slo: [] }).map(({ text }) => listed('drill')(text)),
+    ...[...implied, SUSTAINED].map(listed('implied')),
   ];
-  return withGaps(
-    [...new Map(all.map((check) => [check.text, check])).values()],
-    [...plan.slo.map(requirementOf), ...requirementsOf(plan.whole.scenario)],
-    lastingGaps(plan.whole.scenario),
-    [...(screened ?? []), ...confirmed, ...(failure ? [failure] : [])],
-  );
 }
 
-function failureOf(evaluator: Evaluator, candidate: Candidate): FailureFigures | null {
-  const shared =
-    candidate.setup && evaluator.relativesOf(candidate).findLast((each) => each.failure);
-  const metrics = (candidate.failure ?? shared?.failure)?.result.metrics;
+export function sizedCandidate(
+  search: Search,
+  candidate: Candidate,
+  isCheapest = false,
+  objection: Objection | null = null,
+): SizedCandidate {
+  const { today } = search;
+  const reviewed = today.done.get(candidate);
+  const outcome = outcomeOf(search, candidate);
+  const own = reviewed?.checks ?? [];
+  const unmet = outcome?.unmet ?? missedOf(own);
+  const missed = missedOf(unmet).map(({ text }) => text);
+  // A near miss that was too expensive for a confirmation counts as failed.
+  const open = missed.length > 0 ? 'failed' : reviewed ? 'passed' : 'costlier';
+  const status = isCheapest ? 'winner' : (outcome?.status ?? open);
+  const reason = outcome?.reason ?? null;
+  const relatives = today.relativesOf(candidate).map(([, each]) => each);
+  const availability = relatives.find(({ runs }) => runs.drilled)?.review.recovery.availability;
+  return {
+    label: labelOf(candidate.choice, today.plan.current),
+    choice: candidate.choice,
+    status,
+    reason:
+      REASONS[status] ??
+      (missed.length > 0 ? `${reason ?? 'misses'} ${missed.join(' and ')}` : reason),
+    objection: status === 'failed' || status === 'pruned' ? null : objection,
+    fixedMonthly: candidate.fixed,
+    run: reviewed ? (reviewed.runs.depth === 'confirm' ? 'confirmation' : 'screening') : null,
+    load: reviewed ? loadFigures(reviewed) : null,
+    failure: candidate.setup && failureOf(today, candidate),
+    ...(availability && candidate.setup && { availability }),
+    checks: [...own, ...unmet.filter(({ text }) => own.every((each) => each.text !== text))],
+  };
+}
+
+function failureOf(today: Reviews, candidate: Candidate): FailureFigures | null {
+  const own = today.done.get(candidate)?.runs.faults;
+  const shared = today.relativesOf(candidate).findLast(([, { runs }]) => runs.faults)?.[1];
+  const metrics = (own ?? shared?.runs.faults)?.samples[0]?.result.metrics;
   if (!metrics) return null;
   return {
     lostCommits: metrics['commits.lost'] ?? null,
     downtime: metrics['outage.write'] ?? metrics['outage.read'] ?? null,
-    isShared: !candidate.failure,
+    isShared: !own,
   };
 }
 
 /** Describes a confirmed candidate in full. `name` is that of the scenario. */
-export async function winnerOf(
-  { plan }: Evaluator,
+export function winnerOf(
+  { plan: { current }, done }: Reviews,
   candidate: Candidate,
   sized: SizedCandidate,
   name: string,
-): Promise<Winner> {
-  const { current } = plan;
-  const { choice, confirmed, screened } = candidate;
-  const { run, result } = confirmed![0]!;
-  // With faults or a varying load, the screening runs at the peaks are the busier ones.
-  const [busiest] = [...confirmed!, ...(plan.hasFaults || plan.isVarying ? screened! : [])]
+): Winner {
+  const reviewed = done.get(candidate)!;
+  const { run, review, runs } = reviewed;
+  const [busiest] = runs.loaded
     .flatMap((each) => bottleneck(each.run, each.result) ?? [])
     .sort((a, b) => b.utilization - a.utilization);
-  const machine = machineOf(run.scenario, current.primary.name);
-  const { dataBytes: bytes, bytesPerDay } = current;
-  const whole = await deriveChoice(plan, plan.whole, choice);
+  const { dataBytes: bytes, bytesPerDay, primary } = current;
+  const lasts = daysUntilFull(current, candidate.choice, setupOf(candidate).machine);
   return {
     ...sized,
-    shoppingList: shoppingList(choice, run, current),
-    bill: result.bill,
+    shoppingList: shoppingList(candidate.choice, run, current),
+    bill: review.bill,
     busiest: busiest ? { resource: busiest.name, utilization: busiest.utilization } : null,
-    data: { bytes, bytesPerDay, daysUntilFull: daysUntilFull(current, choice, machine) },
-    cpuError: candidate.cpuError ?? cpuErrorOf(plan, candidate, screened),
-    ranges: rangesOf(plan, candidate),
-    confirmation: candidate.confirmation!,
-    scenario: winnerScenario(whole.ok ? whole.run : run, result, name, sized.label),
+    data: { bytes, bytesPerDay, daysUntilFull: lasts },
+    cpuError: runs.windows
+      .map(({ result }) =>
+        serverConfidence(run.scenario, primary.name, withWriteBack(result), 'cpu'),
+      )
+      .map(({ error }) => error)
+      .reduce((worst, each) => (each.high > worst.high ? each : worst)),
+    ranges: rangesOf(reviewed),
+    confirmation: confirmationOf(reviewed),
+    scenario: winnerScenario(run, longestIn(reviewed).result, name, sized.label),
   };
 }
 
 /** Adds the evidence of its margin to the description of the advised candidate. */
 export function recommendationOf(
-  evaluator: Evaluator,
-  advice: Advice,
+  { candidates }: Search,
+  { later, days }: Advice,
+  candidate: Candidate,
   described: Winner,
 ): Recommendation {
-  const { plan, candidates } = evaluator;
-  const candidate = advice.candidate!;
-  const runs = advice.runs.get(candidate)!;
+  const reviewed = later.done.get(candidate)!;
+  const credits = setupOf(candidate).machine.instance?.cpuCredits;
+  const reason = isListed(later.plan, candidate) ? 'listed' : 'under-baseline';
   return {
     ...described,
     index: candidates.indexOf(candidate),
     margin: {
-      cpuSlowdown: cpuSlowdown(plan, candidate),
-      growthDays: advice.growth.days,
-      addedBytes: Math.round(advice.growth.tables.reduce((sum, each) => sum + each.addedBytes, 0)),
-      load: loadFigures(runs),
-      checks: marginResults(plan, runs),
+      cpuSlowdown: 1,
+      growthDays: days,
+      addedBytes: Math.round(sumOf(later.grown, ({ addedBytes }) => addedBytes)),
+      load: loadFigures(reviewed),
+      checks: [...reviewed.checks.filter(({ holds }) => holds), ...reviewed.marginChecks],
     },
-    burstable: burstableOf(plan, candidate),
+    burstable: credits ? { reason, baseline: credits.baseline } : null,
   };
+}
+
+/** Returns the checks that some candidates pass without the faults, and none passes with them. */
+export function blockedByFaults({ plan, done }: Reviews): string[] {
+  return plan.slo.filter(isSteady).flatMap((check) => {
+    const results = [...done.values()].flatMap(({ runs }) => {
+      const faulted = runs.faults?.checks.find(({ text }) => text === check.text);
+      return faulted ? { faulted, calm: judgeLoad(requirementOf(check), runs) } : [];
+    });
+    const isCause = results.some(({ calm, faulted }) => calm.holds && missedOf([faulted])[0]);
+    return isCause && results.every(({ faulted }) => !faulted.holds) ? check.text : [];
+  });
 }
 
 const costOf = ({ load, fixedMonthly }: SizedCandidate) =>
@@ -216,21 +211,19 @@ export function runnersUpOf(all: readonly SizedCandidate[], center: SizedCandida
 
 /** Returns the frontier among the candidates that carry the load. Those in `kept` are on it. */
 export function frontierIndexes(
-  evaluator: Evaluator,
+  { today, candidates }: Search,
   all: readonly SizedCandidate[],
   kept: readonly (Candidate | undefined)[],
 ): number[] {
-  const { plan, candidates } = evaluator;
-  const implied = plan.requirements.filter(({ origin }) => origin === 'implied');
   const points = all.flatMap((sized, index) => {
     const candidate = candidates[index]!;
-    const isOverloaded = missedOf(sized.checks).some(({ text }) =>
-      implied.some((each) => each.text === text),
-    );
-    if (isOverloaded || sized.load?.monthly == null) return [];
-    const screenedP99 = loadFigures(candidate.screened!).latencyP99;
-    const noise = p99Noise(candidate.screened!);
-    return [{ sized, screenedP99, noise, isKept: kept.includes(candidate) }];
+    const { review, runs } = today.done.get(candidate) ?? {};
+    if (!review || !runs || review.monthly === null) return [];
+    const isOverloaded = missedOf(sized.checks).some(({ text }) => text === SUSTAINED);
+    if (isOverloaded || missedOf(review.implied).length > 0) return [];
+    const { peaks } = runs.everyJob.baseline;
+    const isKept = kept.includes(candidate);
+    return [{ sized, screenedP99: p99Of(peaks), noise: p99Noise(peaks), isKept }];
   });
   return frontierOf(points).map(({ sized }) => all.indexOf(sized));
 }

@@ -7,6 +7,7 @@ import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { assumptionsOf } from '../../run/assumptions.ts';
 import { failureAssumptions } from '../../run/failure-assumptions.ts';
 import { GUESSED_GROUPING, isGuessedCheck } from '../../run/judge/guessed-grouping.ts';
+import { judgeFigures } from '../../run/judge/judge.ts';
 import { withReasonsOnce } from '../../run/undecided.ts';
 import { type Assumption, assumption } from '../../scenario/assumptions/catalog.ts';
 import { backgroundWarnings } from '../../scenario/problem.ts';
@@ -14,46 +15,45 @@ import { machineOf } from '../../scenario/server-machine.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { partialCycleWarnings } from '../baseline/confirmation.ts';
 import type { Candidate } from '../choose/candidate.ts';
-import { eventWarnings } from '../choose/common/deciding-events.ts';
+import { eventsBehind, eventWarnings } from '../choose/common/deciding-events.ts';
 import { hasDisk } from '../choose/current.ts';
-import type { Evaluator } from '../choose/evaluator.ts';
 import { growingByRange } from '../choose/grown-data.ts';
 import { hasOwnPace } from '../choose/implied.ts';
 import { labelOf, standbysText } from '../choose/labels.ts';
 import { GROWTH_DAYS, growthAssumptions } from '../choose/offers.ts';
 import { ignoredOpenEntry } from '../choose/open/entry.ts';
 import type { Plan } from '../choose/plan.ts';
-import { type Advice, conditionsText, MOST_MARGIN_RUNS } from '../choose/recommend.ts';
-import { MOST_CONFIRMATIONS } from '../choose/search.ts';
-import { UNTESTED_JOBS, wholeLoadOf } from '../review/jobs.ts';
-import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
-import { isLeftOpen, undecidedOf } from '../verdicts/judge.ts';
+import type { Reviewed } from '../choose/reviews.ts';
+import { MOST_CONFIRMATIONS, MOST_MARGIN_RUNS } from '../choose/search.ts';
+import { outcomeOf, type Search } from '../choose/standing.ts';
+import { untestedJobWarnings } from '../review/every-job.ts';
+import { ALLOWED_FOR } from '../review/warnings.ts';
+import { isAboutFailure, missedOf, undecidedOf } from '../verdicts/judge.ts';
 import { noiseWarnings } from '../verdicts/seeds.ts';
+import { cyclesIn, longestIn } from './figures.ts';
+import type { Advice } from './recommend.ts';
 import type { SizedCandidate, Winner } from './result.ts';
 import { COMMIT_LEVELS } from './space.ts';
 
 /** Returns the assumptions of a search. It replaces the hardware, so a default is left out. */
-export function assumedIn(run: Run, { requirements }: Plan): Assumption[] {
-  const limit = requirements.find(({ origin }) => origin === 'default');
+export function assumedIn(run: Run, { slo, defaultLimit }: Plan): Assumption[] {
   const own = [
-    ...(limit ? [assumption('latency-limit', 'slo', [limit.text])] : []),
+    ...(defaultLimit ? [assumption('latency-limit', 'slo', [defaultLimit])] : []),
     ...growthAssumptions(run),
     ...(run.scenario.drill?.availability == null ? [] : failureAssumptions(run)),
   ];
-  const ofFailures = requirements.some(({ isAboutFailure }) => isAboutFailure);
+  const ofFailures = slo.some(isAboutFailure);
   return assumptionsOf(run, ofFailures ? undefined : ['performance', 'cost'], own).filter(
     ({ code, origin }) => code !== 'shared-buffers' && (code !== 'hardware' || origin === 'import'),
   );
 }
 
 export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warning[] {
-  const { current, requirements } = plan;
+  const { current, defaultLimit } = plan;
   const undecided = all.filter(({ status }) => status === 'undecided').length;
   const [unknown] = all.flatMap(({ status, checks }) =>
     status === 'undecided' ? undecidedOf(checks) : [],
   );
-  const isLighter = wholeLoadOf(plan.baseline) !== null;
-  const byDefault = requirements.find(({ origin }) => origin === 'default');
   const guessed = plan.slo.filter((check) => isGuessedCheck(plan.whole.scenario, check));
   const nothing = guessed.length > 0 ? 'nothing else' : 'nothing';
   return [
@@ -71,18 +71,18 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
       warnIf(lacks === 'gap', { code: 'undecided' }, `${text} is undecided, because ${reason}`),
     ),
     ...warnIf(
-      byDefault,
+      defaultLimit,
       { code: 'assumed-value', assumption: 'latency-limit' },
-      `the scenario requires ${nothing} under load, so ${byDefault?.text} was assumed; state ` +
+      `the scenario requires ${nothing} under load, so ${defaultLimit} was assumed; state ` +
         "your own with --slo 'latency.p99 < 20ms' or under `slo`",
     ),
     ...warnIf(
       unknown && unknown.lacks !== 'rates',
       { code: 'undecided' },
       `${unknown?.text} is undecided, because ${unknown?.reason}` +
-        (unknown && isLeftOpen(unknown)
-          ? ''
-          : '; give the clients such work within the measured time, or remove the check'),
+        (unknown?.lacks === 'work'
+          ? '; give the clients such work within the measured time, or remove the check'
+          : ''),
     ),
     ...warnIf(
       undecided && !unknown,
@@ -98,17 +98,12 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
         'limits throughput.tps; give the clients a `rate`',
     ),
     ...warnIf(
-      plan.isShortened,
+      plan.wholeRun === 'too long',
       { code: 'model-limit', gap: 'none' },
       'the scenario is too long to run for each promising candidate, so these are tested ' +
-        `only at the peaks of its load${isLighter ? ' and whole at a lighter one' : ''}, and ` +
-        'usage is billed at the peak with the most transactions',
+        'only at the peaks of its load',
     ),
-    ...warnIf(
-      plan.isShortened && !isLighter && hasScheduledEvents(plan.whole.scenario),
-      { code: 'unconfirmed' },
-      UNTESTED_JOBS,
-    ),
+    ...untestedJobWarnings(plan.known.jobs),
     ...warnIf(
       current.machine.profile.hasOwnCosts,
       { code: 'assumed-value' },
@@ -117,35 +112,38 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
   ];
 }
 
+/** Returns the events through which a candidate has failed, today or with the later data. */
+export function eventsOf(search: Search, advice: Advice | null, candidate: Candidate): string[] {
+  const hasFailed = outcomeOf(search, candidate)?.status === 'failed';
+  const later = advice?.objections.get(candidate)?.missed.length ? advice.later : undefined;
+  const runs = (hasFailed ? search.today : later)?.done.get(candidate)?.runs;
+  return runs ? [...eventsBehind([...runs.loaded, ...runs.forLimits]), ...runs.jobs.events] : [];
+}
+
 /** Names the events that ruled out a candidate cheaper than `lead`, or any if there is none. */
-export function decidingWarnings({ plan, candidates }: Evaluator, lead?: Candidate): Warning[] {
+export function decidingWarnings(search: Search, advice: Advice | null, lead?: Candidate) {
+  const { candidates, today } = search;
   const cheaper = lead ? candidates.slice(0, candidates.indexOf(lead)) : candidates;
-  const loser = cheaper.findLast(({ events }) => events?.length);
-  return loser ? eventWarnings(labelOf(loser.choice, plan.current), loser.events) : [];
+  const loser = cheaper.findLast((each) => eventsOf(search, advice, each).length > 0);
+  if (!loser) return [];
+  return eventWarnings(labelOf(loser.choice, today.plan.current), eventsOf(search, advice, loser));
 }
 
 /** Says what the recommendation lacks. `winner` is the cheapest candidate that passed. */
 export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warning[] {
   const days = plan.section?.growth_days ?? GROWTH_DAYS;
   const { dataBytes, bytesPerDay } = plan.current;
-  const thin = plan.margin.isStated
-    ? 'at its peak load'
-    : `${conditionsText(winner.cpuError.high, 0)}, which is within the model’s error`;
   const ranged = growingByRange(plan.current);
   const later = formatBytes(dataBytes + days * bytesPerDay);
   return [
-    ...noiseWarnings(winner.label, winner.confirmation?.withinNoise ?? []),
     ...warnIf(
       !advice.candidate,
       { code: 'thin-margin', cpu: winner.load!.cpu },
-      'no candidate has a safe margin, so a real server may miss the requirements ' +
-        `${thin}. List larger hardware under \`size\`, relax \`slo\`, or ` +
-        (winner.cpuError.matchFactor
-          ? 'improve the match with the real server'
-          : 'run `pgherd calibrate`'),
+      'no candidate has a safe margin, so a real server may not keep up at its peak load. List ' +
+        'larger hardware under `size`, or set size.max_utilization',
     ),
     ...warnIf(
-      advice.candidate && advice.growth.days < days,
+      advice.candidate && advice.days < days,
       { code: 'outgrown', days },
       `no candidate was found that still meets the requirements after ${days} days, when the ` +
         `data has grown from ${formatBytes(dataBytes)} to ${later}, so the recommendation is for ` +
@@ -173,8 +171,9 @@ export function adviceWarnings(plan: Plan, advice: Advice, winner: Winner): Warn
 }
 
 /** Says what the written candidate gives up, and what its run warned of. */
-export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candidate): Warning[] {
-  const { run, result } = confirmed![0]!;
+export function winnerWarnings(plan: Plan, winner: Winner, reviewed: Reviewed): Warning[] {
+  const { run, review, runs } = reviewed;
+  const cycles = cyclesIn(runs);
   const { choice, cpuError } = winner;
   const machine = machineOf(run.scenario, plan.current.primary.name);
   const { instance, disk, memoryBytes } = machine;
@@ -182,14 +181,16 @@ export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candid
   const isEphemeral =
     instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
   return [
+    ...noiseWarnings(winner.label, review.close),
+    ...rangeWarnings(plan, winner),
     ...warnIf(
-      cycleShare < 1,
+      cycles.length > 0 && cycleShare < 1,
       { code: 'unconfirmed' },
       'a whole checkpoint cycle would take too long to simulate, so the final test covered ' +
         `only ${formatPercent(cycleShare)} of a cycle and may have missed its slowest ` +
         'moments; run the saved scenario for longer to see them',
     ),
-    ...partialCycleWarnings(confirmed ?? []),
+    ...partialCycleWarnings(cycles),
     ...tradeOffs(plan, winner),
     ...warnIf(
       cpuError.regime === 'separated-storage',
@@ -223,8 +224,26 @@ export function winnerWarnings(plan: Plan, winner: Winner, { confirmed }: Candid
         '`disk.wal_size` was not tested with it',
     ),
     ...growthWarning(plan, winner),
-    ...runWarnings(plan, result),
+    ...runWarnings(plan, longestIn(reviewed).result),
   ];
+}
+
+/** Names each stated limit that the model meets, but a real server within its error would miss. */
+function rangeWarnings({ slo, defaultLimit }: Plan, { ranges, checks }: Winner): Warning[] {
+  const measured = ranges?.figures.filter(({ low }) => low !== null) ?? [];
+  const ends = (['low', 'high'] as const).map((end) =>
+    Object.fromEntries(measured.map((each) => [each.metric, each[end] ?? Number.MAX_VALUE])),
+  );
+  return slo.flatMap((check) => {
+    const { text } = check;
+    const holds = text !== defaultLimit && checks.some((each) => each.text === text && each.holds);
+    return warnIf(
+      holds && missedOf(ends.map((each) => judgeFigures(check, each))).length > 0,
+      { code: 'within-error', check: text },
+      `the limit ${text} lies within the model’s error range, so a real server may miss it; ` +
+        'benchmark this machine before you buy',
+    );
+  });
 }
 
 function growthWarning(
@@ -244,7 +263,7 @@ function runWarnings({ current }: Plan, result: RunResult): Warning[] {
   const known = backgroundWarnings(current.run.warnings);
   const added = codedWarnings(result).filter(({ text }) => !known.has(text));
   return [
-    ...added.filter(({ code }) => code !== 'partial-cycle'),
+    ...added.filter(({ code }) => !ALLOWED_FOR.includes(code)),
     ...warnIf(
       added.length < result.warnings.length,
       { code: 'scenario-warnings' },

@@ -141,7 +141,7 @@ function mayEndShortage(forecast: Forecast, server: string, lightUse: number): b
   );
 }
 
-function missesBuffers({ reference }: Forecast, server: string): boolean {
+export function missesBuffers({ reference }: Forecast, server: string): boolean {
   const all = read(reference.sample.result.metrics);
   return all.exceeds(`servers.${server}.buffers.reads`, RARE * all.amount('latency.count'));
 }

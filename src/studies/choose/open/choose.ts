@@ -5,7 +5,6 @@ import { hostingOf } from '../../../components/wiring/catalog.ts';
 import { mapAt, remove, type Values } from '../../../components/wiring/values.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
 import type { Run } from '../../../scenario/variants.ts';
-import { baselineOf } from '../../baseline/baseline.ts';
 import { serverNamed } from '../../estimate/topology.ts';
 import { deriveOrThrow } from '../../experiments/executor.ts';
 import { applyHardware, type OpenEntry } from '../../experiments/hardware.ts';
@@ -15,24 +14,19 @@ import type { OpenChoice } from '../../review/result.ts';
 import { sizeSectionOf } from '../../review/size-section.ts';
 import { CannotStudy, type Simulator } from '../../simulator.ts';
 import { differences, edited } from '../../values.ts';
-import { isSteady } from '../../verdicts/judge.ts';
-import type { Candidate } from '../candidate.ts';
+import { isSteady, missedOf } from '../../verdicts/judge.ts';
+import { type Candidate, candidatesOf } from '../candidate.ts';
 import type { Choice } from '../choice.ts';
 import { suitableTypes } from '../common/suitability.ts';
 import { type Current, choiceAsWritten, hardwareFor } from '../current.ts';
-import { Evaluator } from '../evaluator.ts';
 import { candidateTypes, findTypes } from '../instance-types.ts';
 import { hardwareLabel } from '../labels.ts';
 import { GROWTH_DAYS, offersOn } from '../offers.ts';
 import { type Plan, planSearch } from '../plan.ts';
-import { candidatesOf } from '../pricing.ts';
+import { Reviews } from '../reviews.ts';
 import { searchCandidates } from '../search.ts';
-import { pruneUnfit } from '../unfit.ts';
+import { type MarginGoal, outcomeOf, type Search } from '../standing.ts';
 import { openEntryOf } from './entry.ts';
-import { OpenMargin } from './margin.ts';
-
-/** The search runs at most this many machines. */
-const MOST_TRIES = 12;
 
 export interface OpenHardwareOptions {
   /** Defaults to the scenario's seed. */
@@ -60,11 +54,14 @@ export async function chooseOpenHardware(
   const margin = marginFor(sizeSectionOf(run.values), USUAL_CPU_TARGET, utilization);
   const plan = await planOpenSearch(run, entry, margin, simulator, seed);
   const candidates = await candidatesOf(plan, openChoices(run, plan.current, entry));
-  const evaluator = new Evaluator(plan, candidates, false, announce);
-  pruneUnfit(evaluator);
-  const test = new OpenMargin(evaluator, entry);
-  const { best, rivals } = await searchCandidates(evaluator, test, MOST_TRIES);
-  const taken = best ?? costliestJudged(evaluator.candidates);
+  const search: Search = {
+    candidates,
+    today: new Reviews(plan, false, announce),
+    ruledOut: new Map(),
+  };
+  const goal: MarginGoal = { days: 0, later: search.today, objections: new Map() };
+  const { best, rivals } = await searchCandidates(search, goal);
+  const taken = best ?? costliestJudged(search, goal);
   if (taken === undefined) {
     const why = 'no listed machine has more memory than shared_buffers; lower or remove that';
     throw new CannotStudy([run.locate({ path: ['size', 'hardware'], why })]);
@@ -77,13 +74,13 @@ export async function chooseOpenHardware(
     entry: entry.name,
     label: hardwareLabel(taken.choice, plan.current),
     changes: Object.fromEntries(differences(run.values, chosen.values)),
-    shortfall: best ? null : describeShortfall(taken),
+    shortfall: best ? null : describeShortfall(search, goal, taken),
     gaveUp: rivals.length > 0,
   };
   return { run: chosen, choice };
 }
 
-/** Plans runs at the peaks only. The review judges the requirements on failures and on cost. */
+/** Plans reviews under load. That of the chosen scenario judges failures, totals and cost. */
 async function planOpenSearch(
   run: Run,
   entry: OpenEntry,
@@ -93,22 +90,16 @@ async function planOpenSearch(
 ): Promise<Plan> {
   const { scenario } = run;
   const healthy = edited(run, (values) => {
-    remove(values, 'drill', 'faults', 'slo');
+    remove(values, 'drill', 'faults', 'invariants', 'alerts', 'slo');
     const slo = scenario.slo.filter(isSteady).map(({ text }) => text);
     if (slo.length > 0) values['slo'] = slo;
-    // `OpenMargin` applies this limit, and only to the servers whose hardware it can change.
-    remove(mapAt(values, 'size'), 'max_utilization');
     // The other machines cost the same for every candidate, so their prices need not be known.
     for (const [name, { instance, ownPrice }] of scenario.hardware) {
       const isRented = instance !== null || name === entry.name || hasService(run, name);
       if (!isRented && ownPrice === null) mapAt(values, 'hardware', name)['price'] = 0;
     }
   });
-  const baseline = await baselineOf(await deriveOrThrow(simulator, run, healthy), simulator, {
-    seed,
-    samplesBuffers: true,
-  });
-  const plan = await planSearch(baseline, simulator);
+  const plan = await planSearch(await deriveOrThrow(simulator, run, healthy), simulator, seed);
   const server = serverNamed(scenario, entry.servers[0] ?? '');
   // A standby of a managed primary is rented from the same service.
   const service =
@@ -121,7 +112,7 @@ async function planOpenSearch(
     region: scenario.network.zones.get(server.zone)?.region ?? plan.current.region,
     storage: service?.name ?? 'local',
   };
-  return { ...plan, current, margin, isShortened: true };
+  return { ...plan, current, margin, wholeRun: 'needless' };
 }
 
 function hasService({ scenario }: Run, entry: string): boolean {
@@ -153,13 +144,15 @@ function openChoices({ scenario, values }: Run, current: Current, entry: OpenEnt
  * Returns the costliest machine that ran, or else the costliest that was listed, with the cheapest
  * volume on which it falls short in the same way.
  */
-function costliestJudged(candidates: readonly Candidate[]): Candidate | undefined {
-  const judged = candidates.filter(({ objection, reason }) => objection ?? reason);
+function costliestJudged(search: Search, goal: MarginGoal): Candidate | undefined {
+  const judged = search.candidates.filter(
+    (each) => goal.objections.has(each) || outcomeOf(search, each),
+  );
   const costliest =
-    judged.findLast(({ screened }) => screened) ??
+    judged.findLast((each) => search.today.done.has(each)) ??
     judged.findLast(({ fixed }) => fixed !== null) ??
     judged[0];
-  const kindOf = (each: Candidate) => describeShortfall(each).replace(/\d+%/, '');
+  const kindOf = (each: Candidate) => describeShortfall(search, goal, each).replace(/\d+%/, '');
   return (
     costliest &&
     judged.find(
@@ -169,7 +162,9 @@ function costliestJudged(candidates: readonly Candidate[]): Candidate | undefine
   );
 }
 
-function describeShortfall({ missed, objection, reason }: Candidate): string {
-  if (missed.length > 0) return `it misses ${missed.map(({ text }) => text).join(' and ')}`;
-  return objection?.text ?? reason ?? 'it was not run';
+function describeShortfall(search: Search, goal: MarginGoal, candidate: Candidate): string {
+  const { reason, unmet = [] } = outcomeOf(search, candidate) ?? {};
+  const missed = missedOf(unmet).map(({ text }) => text);
+  if (missed.length > 0) return `it misses ${missed.join(' and ')}`;
+  return goal.objections.get(candidate)?.text ?? reason ?? 'it was not run';
 }

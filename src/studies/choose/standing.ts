@@ -1,0 +1,186 @@
+/** Chooses among candidates by the reviews so far. It runs nothing and changes nothing. */
+
+import { formatPercent } from '../../kernel/format.ts';
+import { peakTarget, ROUNDING } from '../review/margin.ts';
+import { missedOf } from '../verdicts/judge.ts';
+import { NEAR_MISS, shortfallOf } from '../verdicts/noise.ts';
+import { findExcess, findSharedFailure, leastUses } from './bounds.ts';
+import { type Candidate, type Outcome, setupOf } from './candidate.ts';
+import type { Objection } from './choice.ts';
+import type { Standing } from './common/machine-search.ts';
+import { unsuitability } from './common/suitability.ts';
+import { byCost } from './costs.ts';
+import { hostingFor } from './current.ts';
+import { favouriteOf } from './forecasts.ts';
+import { isLikely, NEAR_MARGIN, outcomeIn } from './judged.ts';
+import type { Plan } from './plan.ts';
+import type { Reviewed, Reviews } from './reviews.ts';
+import { daysUntilFull } from './volumes.ts';
+
+/** All that a search knows. */
+export interface Search {
+  /** In order of fixed charges. */
+  readonly candidates: Candidate[];
+  /** The reviews with today's data. */
+  readonly today: Reviews;
+  /** The outcomes that follow from the reviews of other candidates. */
+  readonly ruledOut: Map<Candidate, Outcome>;
+  /** Whether an expected availability suffices, since no range is certain to. */
+  acceptsLikely?: true;
+}
+
+/** Asks for the margin too, with the data as large as after some days. */
+export interface MarginGoal {
+  readonly days: number;
+  /** The reviews with that data, which are those of today if no table grows. */
+  readonly later: Reviews;
+  readonly objections: Map<Candidate, Objection>;
+}
+
+/** Returns null while a candidate is open. */
+export function outcomeOf(search: Search, candidate: Candidate): Outcome | null {
+  const { today, ruledOut, acceptsLikely } = search;
+  const [reviewed, refusal] = [today.done.get(candidate), today.refused.get(candidate)];
+  if (refusal !== undefined) return { status: 'unavailable', reason: refusal };
+  const tolerance = today.isExhaustive ? Infinity : NEAR_MISS;
+  const own = reviewed && outcomeIn(today.plan, reviewed, tolerance, acceptsLikely && isLikely);
+  return candidate.exclusion ?? own ?? ruledOut.get(candidate) ?? null;
+}
+
+/** Whether the candidate has met the requirements, or still may. */
+export function isAlive(search: Search, candidate: Candidate): boolean {
+  return (outcomeOf(search, candidate)?.status ?? 'passed') === 'passed';
+}
+
+/** Returns the cheapest candidate that has passed; of equally cheap ones, the fastest. */
+export function cheapestOf(search: Search): Candidate | undefined {
+  const passed = search.candidates.filter((each) => outcomeOf(search, each)?.status === 'passed');
+  return byCost(search.today, passed)[0];
+}
+
+/** The state of a search, with the cheaper candidates that it passes over. */
+export interface Choosing extends Standing<Candidate> {
+  readonly pruned: ReadonlyMap<Candidate, string>;
+  readonly objections: ReadonlyMap<Candidate, Objection>;
+}
+
+/** Without a goal, a candidate only has to meet the requirements today. */
+export function standingOf(search: Search, goal: MarginGoal | null): Choosing {
+  const { today, candidates } = search;
+  const deciding = goal?.later ?? today;
+  const [pruned, objections] = [new Map<Candidate, string>(), new Map<Candidate, Objection>()];
+  const rivals: Candidate[] = [];
+  const left = candidates.filter((each) => isAlive(search, each) && !goal?.objections.has(each));
+  const best = byCost(today, left).find((each) => {
+    const hasRun = deciding.done.has(each);
+    const bound = hasRun || today.done.has(each) ? null : findBound(today, each);
+    const objection = bound === null && goal && objectionTo(today, goal, each);
+    if (bound !== null) pruned.set(each, bound);
+    else if (objection) objections.set(each, objection);
+    else if (hasRun) return true;
+    else rivals.push(each);
+    return false;
+  });
+  const isGuided = goal !== null && !today.isExhaustive;
+  const favourite = isGuided ? favouriteOf(today.plan, deciding.forecasts, rivals) : rivals[0];
+  return { best, rivals, favourite, pruned, objections };
+}
+
+/** Says why a candidate would be overloaded, or would repeat a relative's clear failure. */
+function findBound(today: Reviews, candidate: Candidate): string | null {
+  const { plan, isExhaustive } = today;
+  if (isExhaustive) return null;
+  const limits = plan.margin.isStated ? plan.margin : { cpu: 1, disk: 1 };
+  // The forecasts explain only the misses of windows.
+  const missesOf = (reviewed: Reviewed) =>
+    reviewed.runs.depth === 'screen' && reviewed.runs.faults === null
+      ? (outcomeIn(plan, reviewed, NEAR_MISS)?.unmet ?? [])
+      : [];
+  const shared = { tolerance: NEAR_MISS, mostUtilization: limits.cpu };
+  return (
+    findExcess(today, candidate, limits) ?? findSharedFailure(today, candidate, missesOf, shared)
+  );
+}
+
+/** Says why a candidate is known to lack the margin; null if it has it, or may. */
+function objectionTo(today: Reviews, goal: MarginGoal, candidate: Candidate): Objection | null {
+  const { plan } = today;
+  const unfit = findUnfitness(plan, candidate, goal.days);
+  if (unfit) return unfit;
+  for (const reviews of new Set([today, goal.later])) {
+    const found = findLack(reviews, candidate, reviews !== today);
+    const when = reviews === today ? '' : `with the data after ${goal.days} days, `;
+    if (found) return { ...found, text: when + found.text };
+  }
+  return null;
+}
+
+/** A near miss with today's data is left to the confirmation. Later data gets none. */
+function findLack(reviews: Reviews, candidate: Candidate, isLater: boolean): Objection | null {
+  const { plan } = reviews;
+  const lack = (text: string | null | undefined): Objection | null =>
+    text ? { kind: 'margin', text, missed: [] } : null;
+  const missesOf = ({ checks }: Reviewed) => (isLater ? missedOf(checks) : []);
+  const excessesIn = ({ marginChecks, review }: Reviewed) =>
+    missedOf(marginChecks).filter(
+      (each) => isLater || review.depth === 'confirm' || shortfallOf(each) > NEAR_MARGIN,
+    );
+  const reviewed = reviews.done.get(candidate);
+  if (reviewed) {
+    const { excess, marginChecks, review } = reviewed;
+    const missed = missesOf(reviewed);
+    const text = `it misses ${missed.map((each) => each.text).join(' and ')}`;
+    if (missed.length > 0) return { kind: 'margin', text, missed };
+    const allowed = formatPercent(missedOf(marginChecks)[0]?.right ?? plan.margin.cpu);
+    const open = plan.current.openEntry?.servers;
+    const cpus = review.machines.filter(({ server }) => open?.includes(server) ?? true);
+    return (
+      lack(excessesIn(reviewed)[0] && `${excess}, where the margin allows ${allowed}`) ??
+      findSpentCredits(plan, candidate, Math.max(...cpus.map((each) => each.cpuUtilization)), '')
+    );
+  }
+
+  // The cost of the later data is a guess until a run has shown it.
+  const isGuess = isLater && reviews.relativesOf(candidate).length === 0;
+  if (reviews.refused.has(candidate) || reviews.isExhaustive || isGuess)
+    return lack(reviews.refused.get(candidate));
+  const limits = { cpu: plan.margin.cpu + ROUNDING, disk: plan.margin.disk + ROUNDING };
+  const shortOf = (each: Reviewed) => [...missesOf(each), ...excessesIn(each)];
+  const shared = { tolerance: 1, mostUtilization: limits.cpu };
+  const cpu = Math.max(0, ...leastUses(reviews, candidate).map((each) => each.cpu));
+  return (
+    lack(findExcess(reviews, candidate, limits)) ??
+    lack(findSharedFailure(reviews, candidate, shortOf, shared)) ??
+    findSpentCredits(plan, candidate, cpu, 'at least ')
+  );
+}
+
+/** Returns what speaks against recommending a candidate, whatever its runs show; or null. */
+export function findUnfitness(plan: Plan, candidate: Candidate, days: number): Objection | null {
+  const { current } = plan;
+  const { choice } = candidate;
+  const { machine } = setupOf(candidate);
+  const lasts = daysUntilFull(current, choice, machine) ?? Infinity;
+  if (lasts < days)
+    return { kind: 'disk', text: `its disk is full in about ${lasts} days`, missed: [] };
+  // An open entry has only the most suitable types to begin with.
+  if (isListed(plan, candidate) || current.openEntry) return null;
+  const text = unsuitability({ ...current, hosting: hostingFor(current, choice) }, machine);
+  return text === null ? null : { kind: 'margin', text, missed: [] };
+}
+
+/** Whether the user has asked for a candidate's instance type. */
+export function isListed({ section }: Plan, { choice }: Candidate): boolean {
+  return choice.instance === null || section?.instances !== undefined;
+}
+
+function findSpentCredits(plan: Plan, candidate: Candidate, cpu: number, bound: string) {
+  const credits = setupOf(candidate).machine.instance?.cpuCredits;
+  const most = peakTarget(plan.margin, credits, plan.peaks[0]?.demand.meanShare);
+  if (!credits || isListed(plan, candidate) || cpu <= most || most >= plan.margin.cpu) return null;
+  const spent = formatPercent((plan.margin.cpu * cpu) / most);
+  const text =
+    `it is burstable, and it would spend ${bound}${spent} of the CPU credits that it earns, ` +
+    `where the margin allows ${formatPercent(plan.margin.cpu)}`;
+  return { kind: 'burstable', text, missed: [] } satisfies Objection;
+}
