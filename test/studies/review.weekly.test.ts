@@ -122,7 +122,7 @@ test('a window that does less work than its reference misses an implied check', 
   expect(await missedWith('40ms')).toEqual([expect.stringMatching(/^throughput.tps >= /)]);
 });
 
-test('the whole run judges a limit from the scenario’s own start, as a plain run does', async () => {
+test('the whole run judges a limit from its own start, as a plain run does', async () => {
   const run = loaded({
     duration: '3s',
     start: { buffers: 'cold', os_cache: 'cold' },

@@ -1,17 +1,17 @@
 /** Runs the `faults` that a scenario states, and judges its checks and invariants by them. */
 
-import { type CheckRequirement, requirementsOf } from '../../run/requirements.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { OF_THE_FILE } from '../baseline/baseline.ts';
-import { conductOne, deriveOrThrow } from '../experiments/executor.ts';
-import { spendCredits } from '../shortcuts/start.ts';
-import type { Sample, Simulator } from '../simulator.ts';
-import { edited, removing } from '../values.ts';
-import { acrossSeeds, isLeftOpen, type Judgement, judge, missedOf } from '../verdicts/judge.ts';
-import { isWithinNoise } from '../verdicts/noise.ts';
-import { byCheck, type Checks, missedByMost, withSeeds } from '../verdicts/seeds.ts';
-import { violationsIn } from './implied.ts';
-import type { ReviewOptions } from './options.ts';
+import { type CheckRequirement, requirementsOf } from '../../../run/requirements.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { OF_THE_FILE } from '../../baseline/baseline.ts';
+import { conductOne, deriveOrThrow } from '../../experiments/executor.ts';
+import { spendCredits } from '../../shortcuts/start.ts';
+import type { Sample, Simulator } from '../../simulator.ts';
+import { edited, removing } from '../../values.ts';
+import { acrossSeeds, isLeftOpen, type Judgement, judge, missedOf } from '../../verdicts/judge.ts';
+import { isWithinNoise } from '../../verdicts/noise.ts';
+import { byCheck, type Checks, missedByMost, withSeeds } from '../../verdicts/seeds.ts';
+import { violationsIn } from '../implied.ts';
+import type { ReviewOptions } from '../options.ts';
 
 export interface FaultRuns {
   /** The whole scenario with its faults, for each seed that was needed. */

@@ -1,14 +1,14 @@
 /** Judges loss, downtime and availability with few runs, for a search among many topologies. */
 
-import { type CheckRequirement, requirementsOf } from '../../run/requirements.ts';
-import type { Run } from '../../scenario/variants.ts';
-import { shortDrill } from '../failover/availability.ts';
-import { type StandardFailure, standardFailure } from '../failover/standard-failure.ts';
-import { type Testbed, testbedOf } from '../failover/testbed.ts';
-import type { Simulator } from '../simulator.ts';
-import type { ReviewOptions } from './options.ts';
+import { type CheckRequirement, requirementsOf } from '../../../run/requirements.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import { shortDrill } from '../../failover/availability.ts';
+import { type StandardFailure, standardFailure } from '../../failover/standard-failure.ts';
+import { type Testbed, testbedOf } from '../../failover/testbed.ts';
+import type { Simulator } from '../../simulator.ts';
+import type { ReviewOptions } from '../options.ts';
+import type { Runs } from '../review.ts';
 import { judgeFaults, runOwnFaults } from './own-faults.ts';
-import type { Runs } from './review.ts';
 
 /** Adds a run with faults, and a short drill if availability is required. Throws `CannotStudy`. */
 export async function withBriefRecovery(
