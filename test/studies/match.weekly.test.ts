@@ -186,19 +186,20 @@ describe('capacity', () => {
 });
 
 describe('size', () => {
-  test('recommends what passes at the bad end of the widened range', async () => {
+  test('keeps its margin after a rough match, but widens the range and warns', async () => {
     const hardware = { db: { instance: 'm7g.large' } };
     const size = { instances: ['m7g.large', 'm7g.xlarge'], disks: ['gp3'] };
     const { speed } = loaded(scenario(undefined, { hardware })).scenario.hardware.get('db');
-    // Two cores are busy enough to carry a CPU that is slower by the extrapolation and 15% more.
-    const busy = 1 / (1.15 * EXTRAPOLATION.slower);
+    // Two cores carry the load, but without the margin.
+    const busy = 0.6;
     const { simulator } = stubSimulator({ demands: { app: (busy * 2 * speed) / 20 } });
     const sized = (ratio) => {
       const text = scenario(measured(ratio), { hardware, size, slo: ['latency.p99 < 2s'] });
       return findSize(loaded(text), simulator);
     };
     const [exact, rough] = [await sized(1), await sized(0.7)];
-    expect(exact.recommended.choice.instance).toBe('m7g.large');
+    expect(rough.recommended.choice).toEqual(exact.recommended.choice);
+    expect(rough.recommended.cpuError.high).toBeGreaterThan(exact.recommended.cpuError.high);
     expect(rough.winner.choice.instance).toBe('m7g.large');
     expect(rough.recommended.choice.instance).toBe('m7g.xlarge');
     expect(codesOf(rough)).toContain('inexact-match');
