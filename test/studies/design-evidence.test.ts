@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { applicationRun } from '../../scripts/profiles/agreement.ts';
 import { meanShareOf } from '../../src/studies/choose/plan.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
-import { healthyState } from '../../src/studies/designs/choice/surviving-run.ts';
+import { healthyState } from '../../src/studies/designs/choice/trial.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 import { withRuns } from '../../src/studies/designs/today/verdict.ts';
 
@@ -17,9 +17,9 @@ test.each([
   const { scenario } = applicationRun(DEFAULT_APPLICATION, { slo: [LATENCY, COST] });
   const situation = { scenario, topology: { members: [], routes: new Map() } };
   const corrected = { busiest: { situation }, need: { checks: scenario.slo } };
-  const runs = { windows: [sample(0.004)], cycles: [sample(0.3)] };
+  const runs = { loaded: [sample(0.004), sample(0.3)] };
 
-  expect(healthyState({ corrected, overload: null, missed: [{ text }], ...runs })).toMatchObject({
+  expect(healthyState({ corrected, overload: null, missed: [{ text }], runs })).toMatchObject({
     miss,
     p99: 0.3,
   });

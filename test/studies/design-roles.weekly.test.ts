@@ -57,7 +57,8 @@ describe('Citus', () => {
 
   test('runs each role as it was estimated, and corrects each by its own CPU', async () => {
     const { chosen, basis } = await estimate('citus', { load: 1500 }, { workers: 3 });
-    const [{ windows, corrected }] = (await confirmOffer(chosen, basis, builtInSimulator)).trials;
+    const [{ runs, corrected }] = (await confirmOffer(chosen, basis, builtInSimulator)).trials;
+    const { windows } = runs;
     const { metrics } = windows[0].result;
     for (const name of ['pg1', 'worker-1']) {
       const measured =

@@ -43,9 +43,8 @@ async function prepare(name, changes) {
     availability: true,
     losesRegion: false,
     windows: baseline.peaks,
-    seed: 1,
     isBuiltIn: true,
-    baseline: () => baseline,
+    baseline,
   };
   return { run, question, testbed };
 }

@@ -89,6 +89,14 @@ describe('a job that does harm only in the whole scenario, which is costly', () 
     expect((await ladderAtPeak(run, simulator)).first).toBeNull();
   });
 
+  test.each([1, 4])('costs no more than a machine with over %i GB', async (gigabytes) => {
+    const { simulator } = harmful(({ memoryBytes }) => memoryBytes <= gigabytes * 2 ** 30);
+    const [{ status, figures }] = (await compareDesigns(run, simulator, SINGLE)).designs;
+    expect([status, figures.memoryBytes / 2 ** 30]).toEqual(['meets', 2 * gigabytes]);
+    // The ample machine that follows such a miss has four.
+    expect(figures.vcpus).toBeLessThanOrEqual(2);
+  });
+
   test('is named if it makes both studies buy more', async () => {
     const { simulator } = harmful(({ memoryBytes }) => memoryBytes <= 2 ** 30);
     const comparison = await compareDesigns(run, simulator, SINGLE);

@@ -6,6 +6,7 @@ import { deriveOrThrow } from '../../src/studies/experiments/executor.ts';
 import { TRANSACTION_PROFILES } from '../../src/studies/experiments/instruments/transactions.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { impliedBy } from '../../src/studies/review/implied.ts';
+import { findHealthyMiss } from '../../src/studies/review/recovery/surviving-run.ts';
 import { review } from '../../src/studies/review/review.ts';
 import { verdictOf } from '../../src/studies/review/verdict.ts';
 import { missedOf } from '../../src/studies/verdicts/judge.ts';
@@ -59,6 +60,11 @@ test('a confirmation after a screening has the evidence and the runs of one alon
     'overloaded',
     'meets',
     'meets',
+  ]);
+  const full = { ...confirmed.runs, saturations: busy.saturations };
+  expect(margins.slice(0, 2).map((margin) => findHealthyMiss(full, { margin }))).toEqual([
+    'it is full',
+    null,
   ]);
   const tight = verdictOf(confirmed.review, { ...USUAL, cpu: 0, disk: 0, isStated: true });
   expect(tight).toMatchObject({ status: 'misses', hasMargin: false });
@@ -150,4 +156,31 @@ test('a cycle that must miss its limit can end early', async () => {
   const found = await review(run, { ...CONFIRM, cycle: true, stopsEarly: true }, localSimulator());
   expect(found.runs.loaded.at(-1)?.isStopped).toBe(true);
   expect(missedOf(found.review.checks)).toHaveLength(1);
+});
+
+test("the peak after a required loss is run on the successor's machine", async () => {
+  const local = localSimulator();
+  const hardware = { fast: { cores: 2, speed: 4 }, slow: { cores: 2, speed: 0.25 } };
+  const app = { count: 4, rate: '20/s', run: { 'select-only': 1, 'simple-update': 1 } };
+  const shared = { hardware, workload: { pgbench: { scale: 1 }, clients: { app } } };
+  const p99On = async (name) => {
+    const alone = loaded({ ...shared, servers: { pg1: { hardware: name } } });
+    return (await review(alone, CONFIRM, local)).review.groups[0].latency.p99;
+  };
+  const [fast, slow] = [await p99On('fast'), await p99On('slow')];
+  const connect = { hosts: 'all', target_session_attrs: 'read-write', connect_timeout: '2s' };
+  const pair = loaded({
+    hardware,
+    servers: { pg1: { hardware: 'fast' }, pg2: { hardware: 'slow', standby_of: 'pg1' } },
+    patroni: {},
+    workload: { ...shared.workload, clients: { app: { ...app, connect, socket_timeout: '5s' } } },
+    slo: [`latency.p99 < ${(500 * (fast + slow)).toFixed(3)}ms`],
+    drill: { survive: { loss: 'host' } },
+  });
+
+  const { review: found } = await review(pair, { ...CONFIRM, recovery: true }, local);
+  const { afterwards } = found.recovery.losses.find(({ part }) => part === 'pg1');
+  expect(afterwards.basis).toBe('simulated');
+  expect(Math.abs(afterwards.p99 / slow - 1)).toBeLessThan(0.25);
+  expect(found.checks.map(({ holds }) => holds)).toEqual([true, false]);
 });

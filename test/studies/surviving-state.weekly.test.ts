@@ -36,26 +36,28 @@ const GRID = ['patroni-sync', 'rds-multi-az', 'aurora'].flatMap((name) => [
   [name, '8ms'],
 ]);
 
-/** Commits wait for zone c only once the standby in zone b is lost. */
 const UNEVEN = {
   network: {
     zones: { a: 'us-east-1', b: 'us-east-1', c: 'us-east-1' },
     rtt: { 'same-region': '1ms', 'a~c': '20ms' },
   },
 };
-const CASES = [
-  ...sampleOf(GRID, 6).map((each) => [...each, 'host', {}]),
-  ['patroni-sync', '1ms or 20ms', 'replica', UNEVEN],
-];
 
-test.each(CASES)(
-  '%s with zones %s apart loses a %s',
+test('commits are expected to wait for the most distant standby, also before a loss', async () => {
+  const { figures } = (await compare('patroni-sync', '1ms', true, UNEVEN)).design;
+  const even = (await compare('patroni-sync', '1ms', true)).design.figures;
+
+  expect(figures.writeLatency.p50 - even.writeLatency.p50).toBeGreaterThan(0.015);
+  const replica = figures.review.find(({ loss }) => loss === 'replica');
+  expect(replica.afterwards.p99).toBeGreaterThan(0.02);
+});
+
+test.each(sampleOf(GRID, 6))(
+  '%s with zones %s apart loses a host',
   { timeout: 120_000 },
-  async (name, rtt, loss, more) => {
-    const rowOf = ({ figures }) => figures.review.find((each) => each.loss === loss);
-    const estimated = rowOf((await compare(name, rtt, true, more)).design);
-    const { asked, design } = await compare(name, rtt, false, more);
-    const row = rowOf(design);
+  async (name, rtt) => {
+    const { host: estimated } = await compare(name, rtt, true);
+    const { asked, design, host: row } = await compare(name, rtt, false);
 
     // The first 40 s of load warm the caches of the new primary.
     const { variants: _, ...values } = design.scenario;
@@ -69,9 +71,7 @@ test.each(CASES)(
     const { result } = await conductOne(builtInSimulator, { run: saved, changes, seed: 2 });
     const p99 = result.metrics['latency.p99'];
 
-    // Only the slowest state is run, which is that after the failover.
-    expect(design.figures.review[0].afterwards.basis).toBe('simulated');
-    expect(row.afterwards.basis).not.toBe('unchanged');
+    expect(row.afterwards.basis).toBe('simulated');
     expect([estimated.carriesPeak, row.carriesPeak]).toEqual([p99 < LIMIT, p99 < LIMIT]);
     expect(Math.abs(row.afterwards.p99 / p99 - 1)).toBeLessThan(0.25);
   },

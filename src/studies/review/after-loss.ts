@@ -190,7 +190,8 @@ export function situationAfter(loss: Loss, situation: Situation): Situation {
     .reduce((a, b) => (countReaders(b) < countReaders(a) ? b : a));
 }
 
-function leftBy(loss: Loss, situation: Situation): Situation {
+/** Returns the situation after exactly this loss. */
+export function leftBy(loss: Loss, situation: Situation): Situation {
   const scenario = scenarioAfter(loss, situation.scenario);
   return { ...situation, scenario, topology: topologyAfter(loss, situation) };
 }

@@ -26,7 +26,7 @@ import type { LoadRuns } from './load.ts';
 import { marginFor, thinMarginText, USUAL_CPU_TARGET } from './margin.ts';
 import { questionOf } from './question.ts';
 import type { BuiltTopology, Review, ReviewedTopology, WrittenComparison } from './result.ts';
-import { review } from './review.ts';
+import { type Runs, review } from './review.ts';
 import { sizeSectionOf } from './size-section.ts';
 import type { Verdict } from './verdict.ts';
 import { verdictOf } from './verdict.ts';
@@ -55,11 +55,15 @@ export interface Reviewed {
   readonly run?: Run;
 }
 
-/** Throws `CannotStudy` if the scenario cannot be shortened. */
+/**
+ * `confirmed` has the runs by which a search has confirmed this scenario, and its `defaultLimit`.
+ * Throws `CannotStudy` if the scenario cannot be shortened.
+ */
 export async function reviewAsWritten(
   run: Run,
   simulator: Simulator,
   options: WrittenOptions,
+  confirmed?: { readonly runs: Runs | undefined; readonly defaultLimit: string | null },
 ): Promise<BuiltTopology> {
   const { name, kind, seed, summary = run.title, availability = true, onStep } = options;
   const { scenario, values } = run;
@@ -70,15 +74,21 @@ export async function reviewAsWritten(
 
   const onRecovery = () =>
     onStep?.(`failing the parts of ${name}`, { until: 1, runs: FAILURE_RUNS });
-  const asked = { depth: 'confirm', seed, recovery: availability, onRecovery } as const;
-  const calm = await deriveOrThrow(simulator, run, scenario.faults[0] ? withoutFaults(run) : {});
-  const { review: found, runs } = await review(calm, asked, simulator);
-  const { machines, bill } = found;
-
   // `--utilization` sizes machines, so for given ones it only sets the threshold of a warning.
   const section = sizeSectionOf(values);
   const isStated = section?.max_utilization !== undefined;
   const margin = { ...marginFor(section, USUAL_CPU_TARGET, options.utilization), isStated };
+  const asked = { depth: 'confirm', seed, recovery: availability, margin, onRecovery } as const;
+  const calm = await deriveOrThrow(simulator, run, scenario.faults[0] ? withoutFaults(run) : {});
+  const { runs: earlier, defaultLimit = null } = confirmed ?? {};
+  const { review: found, runs } = await review(
+    calm,
+    { ...asked, defaultLimit },
+    simulator,
+    earlier,
+  );
+  const { machines, bill } = found;
+
   const verdict = verdictOf(found, margin);
   const isResponseGiven = valueOfKey(values, 'drill.response') !== undefined;
   return {

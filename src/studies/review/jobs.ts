@@ -21,7 +21,7 @@ import type { Sample, Simulator } from '../simulator.ts';
 import { isFloor, isLeftOpen, isSteady, type Judgement, judge } from '../verdicts/judge.ts';
 import { NEAR_MISS } from '../verdicts/noise.ts';
 import { droppedLoadOf } from '../verdicts/overload.ts';
-import { devicesIn, isSaturated, type Margin } from './margin.ts';
+import { devicesIn } from './margin.ts';
 import type { Saturation } from './result.ts';
 
 /** The estimated CPU seconds that a whole run should cost, and the most that it may. */
@@ -122,18 +122,4 @@ export async function measureSaturation(
   if (lasting < CPU_LIMIT) return null;
   const text = `it is saturated (${formatPercent(lasting)} busy)`;
   return { utilization: Math.min(withJobs, lasting), text };
-}
-
-/** Says that the lasting load of a peak saturates a device; null if none does. */
-export async function findSaturation(
-  simulator: Simulator,
-  margin: Margin,
-  seed: number,
-  windows: readonly Sample[],
-): Promise<string | null> {
-  for (const window of windows) {
-    const found = await measureSaturation(simulator, seed, window);
-    if (found && isSaturated(margin, found.utilization)) return found.text;
-  }
-  return null;
 }

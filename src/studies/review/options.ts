@@ -2,10 +2,15 @@
 
 import type { Run } from '../../scenario/variants.ts';
 import type { Baseline, Peak } from '../baseline/baseline.ts';
+import type { Estimate } from '../estimate/estimate.ts';
+import type { Situation } from '../estimate/server.ts';
+import type { ReviewRow } from '../failover/review-row.ts';
 import type { Drilled } from '../verdicts/failures.ts';
 import type { EveryJob } from './every-job.ts';
 import type { Implied } from './implied.ts';
+import type { Margin } from './margin.ts';
 import type { Review } from './result.ts';
+import type { Loss } from './surviving-state.ts';
 
 export interface ReviewOptions {
   readonly depth: Review['depth'];
@@ -34,8 +39,22 @@ export interface ReviewOptions {
    */
   readonly defaultLimit?: string | null;
   readonly known?: KnownWorkload;
+  /** Makes a confirmation run the peak after the worst of these, even without `recovery`. */
+  readonly losses?: RequiredLosses;
+  /** Decides only whether a saturated server carries the peak after a loss; default the file's. */
+  readonly margin?: Margin;
   /** Called before the parts are failed, which takes most of the time. */
   onRecovery?(): void;
+}
+
+/** The losses that a scenario must survive, as its failures or a failure profile have shown. */
+export interface RequiredLosses {
+  readonly rows: readonly (ReviewRow & Loss)[];
+  /** False if the rows are those of a design with other parts or settings. */
+  readonly isExact: boolean;
+  /** The estimate of each peak without a loss. */
+  readonly peaks: readonly Estimate[];
+  leftBy(loss: Loss, healthy: Situation): Situation;
 }
 
 /** The measurements of a workload, which a search makes once for all its candidates. */

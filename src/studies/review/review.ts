@@ -13,20 +13,21 @@ import { edited } from '../values.ts';
 import type { Drilled } from '../verdicts/failures.ts';
 import { invariantsOpenIn, withGaps } from '../verdicts/gaps.ts';
 import { isSteady, type Judgement, judge } from '../verdicts/judge.ts';
-import { type FailureRuns, runFailures, withoutFailures } from './failures.ts';
 import { withBriefRecovery } from './faults/brief-recovery.ts';
 import { type FaultRuns, runOwnFaults, withOwnFaults } from './faults/own-faults.ts';
 import { listClientGroups, listMachines } from './figures.ts';
 import { crashesIn, judgeImplied, violationsIn } from './implied.ts';
-import { confirmLoad, judgeLoad, type LoadRuns, screenLoad } from './load.ts';
+import { confirmLoad, judgeLoad, screenLoad } from './load.ts';
 import { devicesIn } from './margin.ts';
 import type { ReviewOptions } from './options.ts';
+import { type FailureRuns, runFailures, withoutFailures } from './recovery/failures.ts';
+import { type LoadAndSurvivors, runWorstSurvivors } from './recovery/surviving-run.ts';
+import { withPeaks } from './recovery/survivors.ts';
 import type { Review } from './result.ts';
 import { screen } from './screen.ts';
-import { withPeaks } from './survivors.ts';
 
 /** The simulations behind a review. They never enter JSON. */
-export interface Runs extends LoadRuns {
+export interface Runs extends LoadAndSurvivors {
   /** The scenario's own faults, or the standard failure of a brief recovery; null if none ran. */
   readonly faults: FaultRuns | null;
   /** The short drill of a brief recovery. */
@@ -111,7 +112,9 @@ async function runsFor(
     return { ...(await screenLoad(baseline, simulator)), faults: null };
   const whole = options.whole ? await withOwnStart(run, baseline.run, simulator) : undefined;
   const load = await confirmLoad(baseline, simulator, options, earlier, whole);
-  return { ...load, faults: await runOwnFaults(run, simulator, options) };
+  const { losses } = options;
+  const survivors = losses ? await runWorstSurvivors(losses, load, simulator, options) : null;
+  return { ...load, survivors, faults: await runOwnFaults(run, simulator, options) };
 }
 
 /** Returns `bare` without credits, and with the invariants of `given` unless faults test them. */
@@ -125,14 +128,14 @@ async function recoveryOf(
   { values }: Run,
   requirements: readonly Requirement[],
   runs: Runs,
-  { recovery, defaultLimit = null, onRecovery }: ReviewOptions,
+  options: ReviewOptions,
   simulator: Simulator,
 ): Promise<FailureRuns> {
-  if (!recovery || runs.depth === 'screen') return withoutFailures(SKIPPED);
-  onRecovery?.();
+  if (!options.recovery || runs.depth === 'screen') return withoutFailures(SKIPPED);
+  options.onRecovery?.();
   if (!runs.loaded.some(({ result }) => read(result.metrics).exceeds('latency.count')))
     return withoutFailures(NOT_WORKING);
   const question = { requirements, lacksSpare: isOnOwnMachines(values) };
   const failures = await runFailures(runs.given, question, simulator);
-  return withPeaks(failures, runs, simulator, defaultLimit);
+  return withPeaks(failures, runs, simulator, options);
 }

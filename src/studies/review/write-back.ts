@@ -47,3 +47,10 @@ export function understatesTail({ result: { lastingLatencies = {}, metrics } }: 
     return resolveMetric(name)?.statistic === 'p99' && (measured === null || seconds > measured);
   });
 }
+
+/** Returns the runs from a steady start that a review has made. */
+export function cyclesIn(
+  runs: Readonly<Record<'windows' | 'loaded' | 'forLimits', readonly Sample[]>>,
+): Sample[] {
+  return [...runs.loaded.filter((each) => !runs.windows.includes(each)), ...runs.forLimits];
+}

@@ -8,16 +8,16 @@ import type { RunResult } from '../../../measure/result.ts';
 import { isGuessedCheck } from '../../../run/judge/guessed-grouping.ts';
 import type { Comparison } from '../../../scenario/checks/expression.ts';
 import type { Run } from '../../../scenario/variants.ts';
-import type { Baseline } from '../../baseline/baseline.ts';
 import type { Distribution } from '../../baseline/distribution.ts';
 import type { Current } from '../../choose/current.ts';
 import { statedRequirements } from '../../choose/implied.ts';
 import { GROWTH_DAYS } from '../../choose/offers.ts';
 import type { Demand } from '../../estimate/demand.ts';
 import type { EveryJob } from '../../review/every-job.ts';
-import { comparisonsOf, impliedChecks } from '../../review/implied.ts';
+import { comparisonsOf, type Implied, impliedChecks } from '../../review/implied.ts';
+import type { KnownWorkload } from '../../review/options.ts';
 import { sizeSectionOf } from '../../review/size-section.ts';
-import type { Sample } from '../../simulator.ts';
+import { measuredSeconds } from '../../review/windows.ts';
 import { isSteady } from '../../verdicts/judge.ts';
 import type { Application } from '../application.ts';
 
@@ -27,6 +27,8 @@ export interface Basis {
   readonly seed: number;
   /** Whether a shipped profile describes the workload. */
   readonly isBuiltIn: boolean;
+  /** Set if its designs are reviewed beside the file, and so need the same runs as the file. */
+  readonly isBesideFile?: boolean | undefined;
   /** The scenario without its SQL, from which the outlines of the designs are made. */
   readonly outline: Values;
   /** Its data is that of all clusters together, and grows at the mean load. */
@@ -62,8 +64,6 @@ export interface Basis {
   /** Returns the demands behind a coordinator. `shard` gives a run that topology. */
   shardedDemands(shard: (run: Run) => Promise<Run>): Promise<Demands>;
   windows(): Promise<Windows>;
-  /** Returns the baseline, given a design's run at each peak. */
-  baseline(samples: readonly Sample[]): Promise<Baseline>;
 }
 
 export interface Demands {
@@ -74,12 +74,12 @@ export interface Demands {
   readonly mean: Demand;
 }
 
-/** Short runs on the scenario's own topology. */
-export interface Windows {
-  /** Each has the checks that it completes its load without new errors. */
-  readonly peaks: readonly { readonly run: Run; readonly implied: readonly Comparison[] }[];
-  /** Null if the first peak has the mean load. */
-  readonly mean: Run | null;
+/** The runs of a review on the scenario's own topology, and what is known of their workload. */
+export interface Windows extends Pick<KnownWorkload, 'peaks' | 'data' | 'implied' | 'mean'> {
+  /** The run that stands for the whole scenario. */
+  readonly whole: Run;
+  /** Absent if no run has measured them. */
+  readonly transactions?: KnownWorkload['transactions'];
 }
 
 export interface BasisOptions {
@@ -87,6 +87,8 @@ export interface BasisOptions {
   readonly load?: number | undefined;
   readonly meanLoad?: number | undefined;
   readonly seed: number;
+  /** Measures a user's workload as the review of its file does, for designs beside it. */
+  readonly isBesideFile?: boolean | undefined;
   /** Today's server, if the user has measured it. */
   readonly server?: { readonly memoryBytes: number } | undefined;
 }
@@ -127,10 +129,11 @@ export function requirementsIn(
   };
 }
 
-export function windowOf(run: Run, asWritten: Result): Windows['peaks'][number] {
+/** Returns the checks by which a design completes the load of a window without new errors. */
+export function impliedFor(run: Run, asWritten: Result): Implied {
   const { scenario } = run;
   const texts = impliedChecks(scenario.slo.filter(isSteady), scenario, asWritten);
-  return { run, implied: comparisonsOf(texts) };
+  return { checks: comparisonsOf(texts), seconds: measuredSeconds({ run }) };
 }
 
 export function once<Value>(make: () => Value): () => Value {

@@ -15,8 +15,6 @@ import { currentOf } from '../../choose/current.ts';
 import { atLoad, type Demand, perSecondOf } from '../../estimate/demand.ts';
 import { estimate } from '../../estimate/estimate.ts';
 import { topologyFrom } from '../../estimate/topology.ts';
-import { readingOf } from '../../experiments/executor.ts';
-import { TRANSACTION_PROFILES } from '../../experiments/instruments/transactions.ts';
 import type { Simulator } from '../../simulator.ts';
 import { changesTo, copyOf } from '../../values.ts';
 import type { Application } from '../application.ts';
@@ -25,10 +23,10 @@ import { DEFAULT_APPLICATION } from '../question.ts';
 import { applicationDemand } from '../workloads/demand.ts';
 import type { Basis, BasisOptions, Demands } from './basis.ts';
 import {
+  impliedFor,
   LATENCY_FACTOR,
   once,
   requirementsIn,
-  windowOf,
   withoutSql,
   workingSetOf,
 } from './basis.ts';
@@ -105,8 +103,6 @@ export function builtInBasis(
     1,
     perSecondOf(peak, ({ cpu }) => cpu.seconds),
   );
-  const planned = once(() => plannedPeak(run, simulator, transactions, cores));
-  const profiles = once(() => readingOf(simulator, TRANSACTION_PROFILES, run, null));
   return {
     ...builtInRequirements(run, peak),
     run,
@@ -122,18 +118,16 @@ export function builtInBasis(
     distribution: () => ({ distribute: distributionOf(application), drops: [], isGuess: false }),
     shardedDemands: async () => demandsOf(true),
     windows: once(async () => {
-      const first = await planned();
+      const first = await plannedPeak(run, simulator, transactions, cores);
       const { window: mean } =
         meanShare === 1
           ? { window: null }
           : await meanLoadOf({ run, peaks: [first] }, simulator, meanShare);
-      return { peaks: [windowOf(first.run, { metrics: {} })], mean };
+      // The load is constant, so the window stands for every run, and a design is loaded once.
+      const peaks = [{ ...first, frozen: first.run }];
+      const implied = [impliedFor(first.run, { metrics: {} })];
+      return { whole: first.run, peaks, implied, mean, data };
     }),
-    async baseline(samples) {
-      const first = await planned();
-      const peaks = samples.map((sample) => ({ ...first, ...sample }));
-      return { ...bare, peaks, transactions: await profiles() };
-    },
   };
 }
 

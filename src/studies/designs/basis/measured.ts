@@ -15,23 +15,26 @@ import { topologyFrom } from '../../estimate/topology.ts';
 import { readingOf } from '../../experiments/executor.ts';
 import { DEMAND } from '../../experiments/instruments/demand.ts';
 import { withEveryJob } from '../../review/every-job.ts';
+import { measureBaseline } from '../../review/screen.ts';
 import { expectedTps } from '../../shortcuts/window.ts';
 import { problemsText, type Simulator } from '../../simulator.ts';
 import { copyOf } from '../../values.ts';
 import { distributionOf } from '../application.ts';
 import type { Basis, BasisOptions, Demands } from './basis.ts';
-import { LATENCY_FACTOR, requirementsIn, windowOf, withoutSql, workingSetOf } from './basis.ts';
+import { impliedFor, LATENCY_FACTOR, requirementsIn, withoutSql, workingSetOf } from './basis.ts';
 
 /** Runs the scenario as written at each peak, and profiles it. Throws `CannotStudy`. */
 export async function measuredBasis(
   given: Run,
   simulator: Simulator,
-  { application, load, meanLoad, seed, server }: BasisOptions,
+  { application, load, meanLoad, seed, server, isBesideFile }: BasisOptions,
 ): Promise<Basis> {
-  const asWritten = await baselineOf(given, simulator, { seed });
+  const measure = (run: Run) =>
+    isBesideFile ? measureBaseline(run, simulator, seed) : baselineOf(run, simulator, { seed });
+  const asWritten = await measure(given);
   const atOwnTime = await withArrivals(asWritten, simulator, load);
   const { baseline, ...everyJob } = await withEveryJob(atOwnTime, simulator, async (moved) =>
-    withArrivals(await baselineOf(moved, simulator, { seed }), simulator),
+    withArrivals(await measure(moved), simulator),
   );
   const { run, peaks } = baseline;
   const peakLoad = expectedTps(peaks[0]!.frozen);
@@ -77,6 +80,7 @@ export async function measuredBasis(
     seed,
     load: peakLoad,
     isBuiltIn: false,
+    isBesideFile,
     outline: withoutSql(copyOf(run)),
     current,
     demands: await demandsOn(async (each) => each),
@@ -91,9 +95,12 @@ export async function measuredBasis(
         : guessDistributions(run.scenario)[0],
     shardedDemands: (shard) => (sharded ??= demandsOn(shard)),
     windows: async () => ({
-      peaks: peaks.map((peak) => windowOf(peak.run, peak.result)),
-      mean: mean.window,
+      whole: run,
+      peaks,
+      implied: peaks.map((peak) => impliedFor(peak.run, peak.result)),
+      ...(isBesideFile && meanLoad === undefined ? {} : { mean: mean.window }),
+      transactions: baseline.transactions,
+      data: baseline.data,
     }),
-    baseline: async () => baseline,
   };
 }

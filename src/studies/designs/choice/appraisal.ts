@@ -1,6 +1,6 @@
 /**
  * The test of a candidate, which is a design on a machine, as the estimator evaluates it: in the
- * healthy state, and in each state that it must survive. `confirm.ts` evaluates it by runs.
+ * healthy state, and in each state that it must survive. `trial.ts` evaluates it by runs.
  */
 
 import { hasSetting, walSizeFor } from '../../../components/wiring/tuning.ts';

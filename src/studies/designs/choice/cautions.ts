@@ -8,7 +8,6 @@ import {
   formatWhole,
   significant,
 } from '../../../kernel/format.ts';
-import { read } from '../../../measure/reading.ts';
 import { listed } from '../../../scenario/problem.ts';
 import { keptMemoryBytes, leastMemoryBytes } from '../../choose/common/suitability.ts';
 import { GROWTH_DAYS } from '../../choose/offers.ts';
@@ -22,9 +21,9 @@ import { roomNotes } from '../limits.ts';
 import type { NamedServer } from '../server-names.ts';
 import type { Appraisal, Priced } from './appraisal.ts';
 import { diskOf } from './choose.ts';
-import type { Confirmed, Trial } from './confirm.ts';
 import { objectionTo, offerName } from './neighbours.ts';
 import { choiceOf } from './outline.ts';
+import type { Confirmed, Trial } from './trial.ts';
 
 /** An estimate and a run disagree widely if they differ by this factor. */
 const WIDE = 1.3;
@@ -118,7 +117,7 @@ function disagreementsOf(confirmed: Confirmed): { sentences: string[]; changesAn
     const name = resource === 'cpu' ? 'CPU' : 'disk';
     return `a ${name} utilization of ${formatPercent(after)} instead of ${formatPercent(before)}`;
   });
-  const billed = read(confirmed.billed.result.metrics).value('cost.monthly');
+  const billed = confirmed.review.monthly;
   const isKept = confirmed.expected === expected;
   const isBillOff =
     isKept && first.overload === null && !!billed && isWide(billed, expected.monthly);

@@ -155,7 +155,7 @@ function bestDiskOn(need: Need, instance: Instance | null, search?: Search): App
   return null;
 }
 
-function isSameDisk(one: Offer, other: Offer): boolean {
+export function isSameDisk(one: Offer, other: Offer): boolean {
   return buysMore(one, other) && buysMore(other, one);
 }
 

@@ -3,7 +3,6 @@
 import { instanceFamily } from '../../../hardware/presets/cpu-speeds.ts';
 import type { Instance } from '../../../hardware/presets/instances.ts';
 import { findInstance } from '../../../hardware/presets/instances.ts';
-import { read } from '../../../measure/reading.ts';
 import type { Machine } from '../../../scenario/model.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import { advisedCacheBytes, unsuitability } from '../../choose/common/suitability.ts';
@@ -20,9 +19,9 @@ import type { NamedServer } from '../server-names.ts';
 import type { Appraisal, Priced } from './appraisal.ts';
 import { appraise, priced } from './appraisal.ts';
 import { bestOn, cheapestOffer } from './choose.ts';
-import type { Confirmed, Trial } from './confirm.ts';
-import { hasMargin } from './confirm.ts';
 import { type Outline, soldAs } from './outline.ts';
+import type { Confirmed, Trial } from './trial.ts';
+import { hasMargin } from './trial.ts';
 
 /** A near miss exceeds the CPU target by at most this factor, and saves this share of the bill. */
 const NEAR = { excess: 1.2, saving: 0.1 };
@@ -49,7 +48,7 @@ export function optionsAround(
   const isLarger = (each: Instance | null): each is Instance =>
     Boolean(own && each && each.vcpus > own.vcpus && each.memoryBytes > own.memoryBytes);
   const index = own ? sizes.indexOf(own) : 0;
-  const monthly = confirmed && read(confirmed.billed.result.metrics).value('cost.monthly');
+  const monthly = confirmed?.review.monthly ?? null;
   return [
     ...on('below', sizes[index - 1]),
     confirmed
@@ -146,7 +145,7 @@ function estimatedOption(role: MachineOption['role'], found: Priced): MachineOpt
 }
 
 function simulatedOption(role: MachineOption['role'], trial: Trial): MachineOption {
-  const p99s = [...trial.windows, ...trial.cycles].flatMap((each) => simulatedIn(each).p99 ?? []);
+  const p99s = trial.runs.loaded.flatMap((each) => simulatedIn(each).p99 ?? []);
   return {
     ...estimatedOption(role, trial.corrected),
     p99: p99s.length > 0 ? Math.max(...p99s) : null,

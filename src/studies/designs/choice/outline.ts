@@ -37,6 +37,7 @@ import { topologyFrom } from '../../estimate/topology.ts';
 import { prepare, prepareOrThrow } from '../../experiments/executor.ts';
 import { applyHardware, diskOf } from '../../experiments/hardware.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
+import { withSlowestChoice } from '../../failover/repeats/choices.ts';
 import { topologyAfter } from '../../review/surviving-state.ts';
 import type { Simulator } from '../../simulator.ts';
 import { changesTo, copyOf } from '../../values.ts';
@@ -115,7 +116,8 @@ export async function outlineOf(
   if (run === undefined) {
     const derived = await prepare(simulator, { run: { ...basis.run, values } });
     // Other sections may name the scenario's tables or transactions.
-    run = derived.ok ? derived.run : await withSql(basis.run);
+    const written = derived.ok ? derived.run : await withSql(basis.run);
+    run = await withSlowestChoice(written, simulator);
     if (known.size >= MOST_KNOWN) known.clear();
     if (derived.ok) known.set(key, run);
   }

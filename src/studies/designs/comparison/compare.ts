@@ -19,6 +19,7 @@ import { copyOf } from '../../values.ts';
 import { varyAssumptions, varyLoad } from '../advice/outlook.ts';
 import { preferencesOf } from '../advice/preferences.ts';
 import { CandidateSearch, listCandidates } from '../advice/search.ts';
+import type { Basis } from '../basis/basis.ts';
 import { builtInBasis, hasShippedProfile } from '../basis/built-in.ts';
 import { measuredBasis } from '../basis/measured.ts';
 import { listNames } from '../candidates.ts';
@@ -67,6 +68,19 @@ export async function compareDesigns(
   simulator: Simulator,
   options: DesignOptions,
 ): Promise<DesignComparison> {
+  return (await examineDesigns(run, simulator, options)).comparison;
+}
+
+/**
+ * Returns a comparison with the entries behind it. `isBesideFile` is for a caller that reviews each
+ * design beside the file, and so runs the failures itself. Throws as `compareDesigns` does.
+ */
+export async function examineDesigns(
+  run: Run,
+  simulator: Simulator,
+  options: DesignOptions,
+  isBesideFile = false,
+): Promise<{ comparison: DesignComparison; shown: readonly Entry[]; basis: Basis }> {
   const { application, meanLoad, seed = run.scenario.seed, onStep = () => {} } = options;
   const { load, region } = application ? { load: undefined, region: undefined } : options;
   const wiring = wiringOf(copyOf(run));
@@ -76,7 +90,7 @@ export async function compareDesigns(
   const listed = names.map((name) => ({ name, parts: partsOf(name, isPooled, options.machine) }));
   onStep('estimating the designs', { until: ESTIMATED_SHARE, runs: 1 });
   const moved = await deriveOrThrow(simulator, run, region ? movedTo(run, region) : {});
-  const asked = { application, load, meanLoad, seed, server: options.today?.server };
+  const asked = { application, load, meanLoad, seed, server: options.today?.server, isBesideFile };
   const basis =
     application && hasShippedProfile(moved, application)
       ? builtInBasis(moved, application, simulator, asked)
@@ -167,7 +181,7 @@ export async function compareDesigns(
     for (; due.length > 0; due = findDue()) {
       const round = search.entries.filter((entry) => due.includes(entry.result));
       onStep('running the designs', nextStage(runsEach * round.length));
-      await inLockstep(simulator, round, (entry, own) => study.confirm(entry, own));
+      await inLockstep(simulator, round, (entry, own) => study.confirm(entry, own, !isBesideFile));
       result = await answer();
       options.onAnswer?.(result);
     }
@@ -183,7 +197,7 @@ export async function compareDesigns(
   const isVaried = !options.isEstimate && options.sensitivity !== false;
   const sensitivity = isVaried ? varyAssumptions(entries, advised, study) : [];
   const scaling = options.scaling === false ? [] : await varyLoad(entries, advised, study);
-  return { ...result, sensitivity, scaling };
+  return { comparison: { ...result, sensitivity, scaling }, shown, basis };
 }
 
 /** Estimates what the answer would be if one of its guesses were different. */

@@ -1,8 +1,7 @@
 /** Tells how a design fails under a load, and simulates only what no shipped profile has. */
 
 import { type FailureMode, failuresOf } from '../../../components/failures/catalog.ts';
-import { readingOf } from '../../experiments/executor.ts';
-import { TRANSACTION_PROFILES } from '../../experiments/instruments/transactions.ts';
+import type { Values } from '../../../components/wiring/values.ts';
 import { relevantFailures } from '../../failover/availability.ts';
 import { USUAL_MOMENTS } from '../../failover/examine.ts';
 import { drilledOf, estimateYear, findingsOf } from '../../failover/findings.ts';
@@ -21,17 +20,13 @@ import { conditionsAt } from './load.ts';
 import { nearestProfile, shippedProfile } from './lookup.ts';
 import { profileFailures } from './profiler.ts';
 import { withLostQuorum } from './quorum.ts';
-import type {
-  ConfirmationQuestion,
-  ConfirmedFailures,
-  DesignFailures,
-  EstimateQuestion,
-} from './types.ts';
+import type { ConfirmationQuestion, DesignFailures, EstimateQuestion } from './types.ts';
 import { judgeByFailures } from './verdicts.ts';
 
-export type { ConfirmedFailures, DesignFailures, FailureLoad } from './types.ts';
+export type { DesignFailures, FailureLoad } from './types.ts';
 
-interface Confirmation extends Pick<ConfirmedFailures, 'variant'> {
+interface Confirmation {
+  readonly variant: Values;
   readonly evidence: FailureEvidence;
   /** Absent if nothing was simulated. */
   readonly testbed?: Testbed;
@@ -62,7 +57,7 @@ export function estimatedFailures(question: EstimateQuestion): DesignFailures {
 export async function confirmedFailures(
   question: ConfirmationQuestion,
   simulator: Simulator,
-): Promise<ConfirmedFailures> {
+): Promise<DesignFailures> {
   const { requirements, availability } = question;
   const known = (await fromShipped(question, simulator)) ?? (await fromRuns(question, simulator));
   let { evidence } = known;
@@ -83,12 +78,11 @@ async function fromShipped(
   question: ConfirmationQuestion,
   simulator: Simulator,
 ): Promise<Confirmation | null> {
-  const { parts, windows, load, isBuiltIn } = question;
+  const { parts, windows, baseline, load, isBuiltIn } = question;
   const profile = shippedProfile(parts);
   const run = windows[0]?.run;
   if (!isBuiltIn || run === undefined || profileKey(run) !== profile.key) return null;
-  const transactions = await readingOf(simulator, TRANSACTION_PROFILES, run, null);
-  const setup = await setupOf(run, { run, transactions }, simulator);
+  const setup = await setupOf(run, baseline, simulator);
   const { loaded, failures } = setup;
   const conditions = conditionsAt(loaded.scenario, load, profile.backups);
   return {
@@ -121,8 +115,8 @@ async function fromRuns(
 
 /** Prepares the runs. A built-in workload keeps its estimated load, so that designs stay alike. */
 async function testbedFor(question: ConfirmationQuestion, simulator: Simulator): Promise<Testbed> {
-  const { parts, windows, load, seed, isBuiltIn } = question;
-  const testbed = await testbedOf({ ...(await question.baseline()), seed }, simulator, windows);
+  const { parts, windows, baseline, load, isBuiltIn } = question;
+  const testbed = await testbedOf(baseline, simulator, windows);
   if (!isBuiltIn) return testbed;
   return { ...testbed, ...conditionsAt(testbed.scenario, load, shippedProfile(parts).backups) };
 }

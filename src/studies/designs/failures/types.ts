@@ -44,11 +44,9 @@ export interface EstimateQuestion extends FailureQuestion {
 export interface ConfirmationQuestion extends FailureQuestion {
   /** The design's runs under the real load, one for each peak of the baseline. */
   readonly windows: readonly Sample[];
-  readonly seed: number;
+  readonly baseline: Baseline;
   /** Whether the workload and the clients are those of a built-in application. */
   readonly isBuiltIn: boolean;
-  /** Is called only if failures have to be simulated. */
-  baseline(): Baseline | Promise<Baseline>;
 }
 
 export interface DesignFailures {
@@ -61,9 +59,6 @@ export interface DesignFailures {
   /** Judges a requirement that needs `faults`, `survival`, a `drill` or a `year`. */
   judge(requirement: Requirement): Judgement;
   readonly warnings: Warning[];
-}
-
-export interface ConfirmedFailures extends DesignFailures {
-  /** The whole scenario of the standard failure. */
-  readonly variant: Values;
+  /** The whole scenario of the standard failure; absent from an estimate. */
+  readonly variant?: Values;
 }

@@ -3,7 +3,7 @@
 import { assumedRestoreRate } from '../../../components/catalog.ts';
 import { GIB, MIB } from '../../../hardware/sizes.ts';
 import { SECOND, toSeconds } from '../../../kernel/time.ts';
-import { hasMargin } from '../choice/confirm.ts';
+import { hasMargin } from '../choice/trial.ts';
 import { withPurchase } from '../purchase/plan.ts';
 import { isInCloud, type Preferences, recommend } from '../recommendation.ts';
 import type { ComparedDesign, DesignComparison } from '../result.ts';

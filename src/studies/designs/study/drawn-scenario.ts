@@ -9,7 +9,7 @@ export function drawnScenario(
   { chosen: { scenario }, confirmed }: Examined,
   basis: Basis,
 ): Scenario {
-  const real = (confirmed?.windows[0]?.run ?? basis.run).scenario.workload.clients;
+  const real = (confirmed?.runs.windows[0]?.run ?? basis.run).scenario.workload.clients;
   const clients = mapValues(scenario.workload.clients, (group) => ({
     ...group,
     count: (real.get(group.name) ?? group).count,

@@ -6,7 +6,6 @@ import { serviceOf } from '../../../components/services/lookup.ts';
 import { poolerHosts } from '../../../components/wiring/pooler.ts';
 import { remove, type Values } from '../../../components/wiring/values.ts';
 import { toSeconds } from '../../../kernel/time.ts';
-import { read } from '../../../measure/reading.ts';
 import { isDevice, isLock, SATURATED } from '../../../measure/utilization/resources.ts';
 import { hasGuessedSplit, isGuessedCheck } from '../../../run/judge/guessed-grouping.ts';
 import { judgeFigures } from '../../../run/judge/judge.ts';
@@ -25,9 +24,10 @@ import { withPeakAfterLoss, withSurvivors } from '../../review/after-loss.ts';
 import { diskLabel, machineName } from '../../review/labels.ts';
 import type { LatencyKind } from '../../review/latency.ts';
 import { latencyOf } from '../../review/latency.ts';
+import { judgeLoad } from '../../review/load.ts';
 import { peakTarget } from '../../review/margin.ts';
 import type { DesignReviewRow, Latency } from '../../review/result.ts';
-import { describeChecks, statusOf } from '../../review/verdict.ts';
+import { describeChecks, overloadOf, verdictOf } from '../../review/verdict.ts';
 import { copyOf, differences } from '../../values.ts';
 import { withGaps } from '../../verdicts/gaps.ts';
 import {
@@ -43,12 +43,11 @@ import type { Basis } from '../basis/basis.ts';
 import type { Priced } from '../choice/appraisal.ts';
 import { daysOfSpace } from '../choice/cautions.ts';
 import { cheapestOffer, diskOf } from '../choice/choose.ts';
-import type { Confirmed } from '../choice/confirm.ts';
-import { hasMargin } from '../choice/confirm.ts';
 import { hasPooler } from '../choice/connections.ts';
 import { replicasOf } from '../choice/entries.ts';
 import { measuredDiskShare } from '../choice/measured-iops.ts';
-import { healthyState, simulatedStates } from '../choice/surviving-run.ts';
+import type { Confirmed } from '../choice/trial.ts';
+import { hasMargin, healthyState, simulatedStates, unstatedChecks } from '../choice/trial.ts';
 import { yearsOf } from '../choice/what-if.ts';
 import { vendorOf } from '../cloud.ts';
 import type { DesignFailures } from '../failures/types.ts';
@@ -63,8 +62,8 @@ const FAILURE_VARIANT = 'primary-fails';
 export interface Examined {
   readonly chosen: Priced;
   readonly failures: DesignFailures;
-  /** Null until the design has run. `variant` is the scenario of the standard failure. */
-  readonly confirmed: (Confirmed & { readonly variant: Values }) | null;
+  /** Null until the design has run. */
+  readonly confirmed: Confirmed | null;
 }
 
 const NOT_RUN = 'the design was only estimated';
@@ -90,32 +89,37 @@ export function verdictOn(name: string, examined: Examined, basis: Basis): Verdi
     const reason = expectedMiss(examined, basis);
     return { status: 'estimated', reason, figures, checks, scenario: null };
   }
-  const { windows, cycles, billed, trials, expected } = confirmed;
-  const atPeaks = [...windows, ...cycles];
-  const checks = requirements.map((each) => {
-    if (each.needs !== 'window' && each.needs !== 'duration') return judgeRecovery(each, examined);
-    const unmet = confirmed.unmetWithJobs?.find(({ text }) => text === each.text);
-    return unmet ?? judge(each, { peaks: isSteady(each.check) ? atPeaks : [billed] });
-  });
+  const { review, runs, trials, expected } = confirmed;
+  const { windows, loaded: atPeaks } = runs;
+  const stated = requirements.map((each) =>
+    each.needs === 'window' || each.needs === 'duration'
+      ? judgeLoad(each, runs)
+      : judgeRecovery(each, examined),
+  );
+  const gaps = gapsOfDesign(chosen.scenario, basis.run.scenario);
+  const crashes = missedOf(unstatedChecks(confirmed));
+  const checks = [...stated, ...crashes];
+  const { status, reason } = verdictOf(
+    { ...review, checks, overload: overloadIn(confirmed) },
+    null,
+  );
   return {
-    ...statusOf(overloadIn(confirmed), checks),
+    status,
+    reason,
     figures: {
       ...figures,
       ...headroomIn(confirmed, figures),
       ...tariffOf(expected),
       ...latencyFigures(basis.run.scenario, (kind) => latencyOf(atPeaks, kind)),
       ...measuredTradeOffs(windows, chosen.busiest),
-      monthly: read(billed.result.metrics).value('cost.monthly'),
-      bill: billed.result.bill,
+      monthly: review.monthly,
+      bill: review.bill,
       trials: trials.length,
     },
-    checks: withGaps(
-      checks,
-      requirements,
-      gapsOfDesign(chosen.scenario, basis.run.scenario),
-      atPeaks,
-    ),
-    scenario: scenarioOf(name, confirmed, basis, checks),
+    checks: [...withGaps(stated, requirements, gaps, atPeaks), ...crashes],
+    scenario: failures.variant
+      ? scenarioOf(name, confirmed, failures.variant, basis, checks)
+      : null,
   };
 }
 
@@ -182,8 +186,11 @@ export function expectMisses(examined: Examined, basis: Basis): Judgement[] {
 }
 
 /** Returns why the design's hardware does not carry the load; null if it does. */
-function overloadIn({ overload, windows, corrected: { need, shortfall } }: Confirmed) {
+function overloadIn({ overload, review, runs, corrected }: Confirmed): string | null {
   if (overload === null) return null;
+  const { need, shortfall } = corrected;
+  const { windows } = runs;
+  const namesLimit = overload === overloadOf(review, need.margin);
   const limits = windows.flatMap(({ run, result }) => bottleneck(run, result) ?? []);
   const full = limits.find(({ utilization }) => utilization >= SATURATED);
   const isLargest =
@@ -191,7 +198,7 @@ function overloadIn({ overload, windows, corrected: { need, shortfall } }: Confi
     (shortfall?.kind === 'cpu' || shortfall?.kind === 'disk') &&
     cheapestOffer(need) === null;
   const ofLargest = isLargest ? loadLimit(windows, need.outline.parts.design.hosting) : null;
-  return ofLargest ?? (full ? `${overload}, limited by ${full.name}` : overload);
+  return ofLargest ?? (full && !namesLimit ? `${overload}, limited by ${full.name}` : overload);
 }
 
 function estimatedFigures(chosen: Priced, basis: Basis) {
@@ -273,7 +280,7 @@ function tariffOf(priced: Priced): Pick<DesignFigures, 'tariff' | 'tariffSaving'
 type Headroom = Pick<DesignFigures, 'headroom' | 'busiest'>;
 
 /** A run also shows the resources that no correction covers, such as locks and storage nodes. */
-function headroomIn({ windows }: Confirmed, estimated: Headroom): Headroom {
+function headroomIn({ runs: { windows } }: Confirmed, estimated: Headroom): Headroom {
   const { headroom, busiest } = windows
     .flatMap(({ run, result }) => utilizations(run, result))
     .filter((each) => isLock(each) || (isDevice(each) && !['cpu', 'disk'].includes(each.kind)))
@@ -300,22 +307,23 @@ function latencyFigures(
  */
 function scenarioOf(
   name: string,
-  confirmed: NonNullable<Examined['confirmed']>,
+  confirmed: Confirmed,
+  failing: Values,
   basis: Basis,
   checks: readonly Judgement[],
 ): Values {
-  const window = confirmed.windows[0]!;
+  const window = confirmed.runs.windows[0]!;
   const { name: _, slo: __, ...values } = copyOf(window.run);
   if (!('drill' in basis.run.values)) remove(values, 'drill');
   const decided = requirementsOf(basis.run.scenario).filter((_each, i) => !checks[i]?.undecided);
   const atPeak = decided.filter(
     (each) =>
       each.needs === 'window' &&
-      (isSteady(each.check) || confirmed.billed === window) &&
+      (isSteady(each.check) || confirmed.runs.billed === window) &&
       !judge(each, { peaks: [window] }).undecided,
   );
   const ofFailure = decided.filter(({ needs }) => needs === 'faults').map(({ text }) => text);
-  const set = Object.fromEntries(differences({ ...values, name: _ }, confirmed.variant));
+  const set = Object.fromEntries(differences({ ...values, name: _ }, failing));
   const variant = { title: 'The primary fails', set, ...(ofFailure[0] && { expect: ofFailure }) };
   const limit = basis.isMachineNamed ? null : basis.defaultLimit;
   const expect = [limit ?? [], marginChecks(confirmed)].flat();
@@ -333,7 +341,7 @@ function scenarioOf(
 /** A short run can have more arrivals than its rate by chance, and so exceed the target. */
 function marginChecks(confirmed: Confirmed): string[] {
   const { need, peaks, scenario } = confirmed.corrected;
-  const { tps, cpu } = simulatedIn(confirmed.windows[0]!);
+  const { tps, cpu } = simulatedIn(confirmed.runs.windows[0]!);
   if (!hasMargin(confirmed) || !(tps > 0) || peaks[0] === undefined) return [];
   const { member } = peaks[0].servers.reduce((a, b) =>
     b.cpu.utilization > a.cpu.utilization ? b : a,

@@ -142,24 +142,27 @@ export class Study implements Context {
     return this.entryOfChoice({ ...choice, chosen: kept ?? chosen });
   }
 
-  /** Runs an estimated design, and replaces the entry's estimate by the outcome. */
-  async confirm(entry: Entry, simulator: Simulator): Promise<void> {
+  /**
+   * Runs an estimated design, and replaces the entry's estimate by the outcome. Without
+   * `runsFailures`, its failures remain an estimate.
+   */
+  async confirm(entry: Entry, simulator: Simulator, runsFailures = true): Promise<void> {
     if (entry.examined === null) return;
     const { basis } = this;
     try {
-      const { found, plan } = entry.plan
+      const { found: confirmed, plan } = entry.plan
         ? await confirmPlan(entry.plan, this, simulator)
         : { found: await confirmOffer(entry.examined.chosen, basis, simulator), plan: undefined };
-      const { corrected: chosen, windows } = found;
+      const { corrected: chosen, runs } = confirmed;
       const question = {
         ...this.failureQuestion(chosen),
-        windows,
-        seed: basis.seed,
+        windows: runs.windows,
+        baseline: runs.everyJob.baseline,
         isBuiltIn: basis.isBuiltIn,
-        baseline: () => basis.baseline(windows),
       };
-      const failures = await confirmedFailures(question, simulator);
-      const confirmed = { ...found, variant: failures.variant };
+      const failures = runsFailures
+        ? await confirmedFailures(question, simulator)
+        : this.examine(chosen).failures;
       Object.assign(entry, this.entryOf({ ...entry, plan }, { chosen, failures, confirmed }));
     } catch (thrown) {
       Object.assign(entry, refused(entry, refusalOf(thrown)));

@@ -9,14 +9,15 @@ import { eventWarnings } from '../../choose/common/deciding-events.ts';
 import { ignoredOpenEntry } from '../../choose/open/entry.ts';
 import { untestedJobWarnings } from '../../review/every-job.ts';
 import { ALLOWED_FOR, warningsByName } from '../../review/warnings.ts';
+import { cyclesIn } from '../../review/write-back.ts';
 import { noiseWarnings } from '../../verdicts/seeds.ts';
 import type { Basis } from '../basis/basis.ts';
 import { orderOf } from '../choice/appraisal.ts';
 import { purchaseNotes, thinMargin } from '../choice/cautions.ts';
-import type { Confirmed } from '../choice/confirm.ts';
 import { offerName } from '../choice/neighbours.ts';
 import { designValues } from '../choice/outline.ts';
 import { droppedOverrides } from '../choice/overrides.ts';
+import type { Confirmed } from '../choice/trial.ts';
 import { decidingInputs } from '../failures/key.ts';
 import type { ComparedDesign } from '../result.ts';
 import { isBuilt } from '../winners.ts';
@@ -27,7 +28,7 @@ export function warningsOn(examined: Examined, basis: Basis): Warning[] {
   const { chosen, failures, confirmed } = examined;
   const thin = thinMargin(chosen, confirmed);
   const notes = [...(confirmed ?? chosen.need.outline).notes, ...purchaseNotes(chosen, basis)];
-  const ofRuns = confirmed?.windows.flatMap(({ result }) => codedWarnings(result)) ?? [];
+  const ofRuns = confirmed?.runs.windows.flatMap(({ result }) => codedWarnings(result)) ?? [];
   return [
     ...overrideWarnings(examined, basis),
     ...ignoredOpenEntry(basis.run, 'a design'),
@@ -42,7 +43,7 @@ export function warningsOn(examined: Examined, basis: Basis): Warning[] {
     ...(confirmed ? closeCallsOf(confirmed) : []),
     ...(thin ? [{ code: 'thin-margin', cpu: chosen.busiest.cpu, text: thin } as const] : []),
     ...notes.map((text): Warning => ({ code: 'assumed-value', text })),
-    ...partialCycleWarnings(confirmed?.cycles ?? []),
+    ...partialCycleWarnings(confirmed ? cyclesIn(confirmed.runs) : []),
     ...ofRuns.filter(({ code }) => !ALLOWED_FOR.includes(code)),
   ];
 }
@@ -52,7 +53,7 @@ export function warningsOf(designs: readonly ComparedDesign[]): Warning[] {
 }
 
 /** Names each `--set` that the design drops, or that its estimated failures leave out. */
-function overrideWarnings({ chosen, failures }: Examined, basis: Basis): Warning[] {
+function overrideWarnings({ chosen, failures, confirmed }: Examined, basis: Basis): Warning[] {
   if (!basis.overrides?.length) return [];
   const design = designValues(chosen.need.outline.parts, basis, orderOf(chosen));
   const dropped = droppedOverrides(design, basis);
@@ -67,7 +68,7 @@ function overrideWarnings({ chosen, failures }: Examined, basis: Basis): Warning
       `--set has no effect on ${listed(dropped)}, which the design lacks or sets itself`,
     ),
     ...warnIf(
-      applied.length > 0 && !failures.isExact,
+      applied.length > 0 && !failures.isExact && !confirmed,
       { code: 'inexact-estimate' },
       `the estimated downtime and lost data leave out --set ${listed(applied)}; to simulate ` +
         'them, name the design in --designs, without --estimate',
@@ -80,8 +81,8 @@ function closeCallsOf(chosen: Confirmed): Warning[] {
   const losers = chosen.trials.filter(
     ({ missed, corrected }) => missed.length > 0 && corrected.monthly < chosen.corrected.monthly,
   );
-  return [chosen, ...losers].flatMap(({ expected, close }) =>
-    noiseWarnings(offerName(expected), close),
+  return [chosen, ...losers].flatMap(({ expected, review }) =>
+    noiseWarnings(offerName(expected), review.close),
   );
 }
 

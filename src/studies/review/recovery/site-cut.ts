@@ -4,12 +4,12 @@ import {
   type FailureMode,
   remainsAfter,
   underEachChoice,
-} from '../../components/failures/catalog.ts';
-import { firstInjection } from '../failover/examine.ts';
-import { inject } from '../failover/observation.ts';
-import type { Testbed } from '../failover/testbed.ts';
-import { CannotStudy, type Simulator } from '../simulator.ts';
-import type { SiteCut } from './result.ts';
+} from '../../../components/failures/catalog.ts';
+import { firstInjection } from '../../failover/examine.ts';
+import { inject } from '../../failover/observation.ts';
+import type { Testbed } from '../../failover/testbed.ts';
+import { CannotStudy, type Simulator } from '../../simulator.ts';
+import type { SiteCut } from '../result.ts';
 
 /** Returns null if no other site has a standby, or if the model cannot simulate the cut. */
 export async function runSiteCut(testbed: Testbed, simulator: Simulator): Promise<SiteCut | null> {

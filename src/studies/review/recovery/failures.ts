@@ -1,25 +1,25 @@
 /** Runs the failures of a file as a drill does, but only those that its review needs. */
 
-import type { FailureMode } from '../../components/failures/catalog.ts';
-import { formatRoughSeconds } from '../../kernel/format.ts';
-import { type Warning, warnIf } from '../../measure/warnings.ts';
-import type { Requirement } from '../../run/requirements.ts';
-import type { Baseline } from '../baseline/baseline.ts';
-import { availabilityOf } from '../failover/availability.ts';
-import { explanationOf } from '../failover/causes/explanation.ts';
-import { USUAL_MOMENTS } from '../failover/examine.ts';
-import { drilledOf, estimateYear, findingsOf } from '../failover/findings.ts';
-import { withoutReturn } from '../failover/permanent-loss/without-return.ts';
-import { withRenewals } from '../failover/renewals.ts';
-import { isReviewed, onOwnMachines, reviewOf } from '../failover/review.ts';
-import { standardFailure } from '../failover/standard-failure.ts';
-import { type Testbed, testbedOf } from '../failover/testbed.ts';
-import type { Simulator } from '../simulator.ts';
-import { unprobedText } from '../verdicts/failures.ts';
-import { type Judgement, judge, undecided } from '../verdicts/judge.ts';
-import type { DesignReviewRow, FailureFigures } from './result.ts';
+import type { FailureMode } from '../../../components/failures/catalog.ts';
+import { formatRoughSeconds } from '../../../kernel/format.ts';
+import { type Warning, warnIf } from '../../../measure/warnings.ts';
+import type { Requirement } from '../../../run/requirements.ts';
+import type { Baseline } from '../../baseline/baseline.ts';
+import { availabilityOf } from '../../failover/availability.ts';
+import { explanationOf } from '../../failover/causes/explanation.ts';
+import { USUAL_MOMENTS } from '../../failover/examine.ts';
+import { drilledOf, estimateYear, findingsOf } from '../../failover/findings.ts';
+import { withoutReturn } from '../../failover/permanent-loss/without-return.ts';
+import { withRenewals } from '../../failover/renewals.ts';
+import { isReviewed, onOwnMachines, reviewOf } from '../../failover/review.ts';
+import { standardFailure } from '../../failover/standard-failure.ts';
+import { type Testbed, testbedOf } from '../../failover/testbed.ts';
+import type { Simulator } from '../../simulator.ts';
+import { unprobedText } from '../../verdicts/failures.ts';
+import { type Judgement, judge, undecided } from '../../verdicts/judge.ts';
+import type { DesignReviewRow, FailureFigures } from '../result.ts';
+import { siteWith } from '../sites.ts';
 import { runSiteCut } from './site-cut.ts';
-import { siteWith } from './sites.ts';
 
 const HARM_OF_RETURN =
   'If the old primary returns, nothing stops it from accepting writes. `pgherd drill` counts the ' +

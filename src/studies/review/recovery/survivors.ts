@@ -1,51 +1,66 @@
 /** Gives each loss of a file to `after-loss.ts`, with each standby that may take over. */
 
-import { requirementOf } from '../../run/requirements.ts';
-import type { Server } from '../../scenario/model.ts';
-import type { Baseline } from '../baseline/baseline.ts';
-import { hasClosedLoop } from '../baseline/rates.ts';
-import { calibratedBy, demandAt } from '../estimate/calibration.ts';
-import { shareOfLimit } from '../estimate/estimate.ts';
-import { topologyFrom } from '../estimate/topology.ts';
-import type { Simulator } from '../simulator.ts';
-import { missedOf } from '../verdicts/judge.ts';
+import type { Server } from '../../../scenario/model.ts';
+import type { Baseline } from '../../baseline/baseline.ts';
+import { hasClosedLoop } from '../../baseline/rates.ts';
+import { calibratedBy, demandAt } from '../../estimate/calibration.ts';
+import { type Estimate, shareOfLimit } from '../../estimate/estimate.ts';
+import { topologyFrom } from '../../estimate/topology.ts';
+import type { Simulator } from '../../simulator.ts';
 import {
-  describeMiss,
-  isAboutServing,
   type Limits,
+  leftBy,
+  mustSurvive,
   type SimulatedState,
-  statedChecks,
   withPeakAfterLoss,
   withSurvivors,
-} from './after-loss.ts';
+} from '../after-loss.ts';
+import { latencyFactorsOf, p99Of } from '../latency.ts';
+import type { LoadRuns } from '../load.ts';
+import type { ReviewOptions } from '../options.ts';
+import type { DesignReviewRow } from '../result.ts';
+import { servingKey, successorsAfter } from '../surviving-state.ts';
+import { serversOf } from '../windows.ts';
 import type { FailureRuns } from './failures.ts';
-import { latencyFactorsOf, p99Of } from './latency.ts';
-import { judgeLoad, type LoadRuns } from './load.ts';
-import { marginFor, USUAL_CPU_TARGET } from './margin.ts';
-import type { DesignReviewRow } from './result.ts';
-import { sizeSectionOf } from './size-section.ts';
-import { servingKey, successorsAfter } from './surviving-state.ts';
-import { overloadOf } from './verdict.ts';
-import { serversOf } from './windows.ts';
+import {
+  findHealthyMiss,
+  type LoadAndSurvivors,
+  runWorstSurvivors,
+  type SurvivorsRun,
+  servingChecks,
+} from './surviving-run.ts';
 
 /** Returns a row with the state that its loss leaves at one peak. */
 type Judge = (row: DesignReviewRow, successor?: Server) => DesignReviewRow;
 
-/** Adds the peak after each loss to the rows, and to the verdict on `drill.survive`. */
+/**
+ * Adds the peak after each loss to the rows, and to the verdict on `drill.survive`. It is
+ * estimated, and simulated for the worst loss that is required. Throws `CannotStudy`.
+ */
 export async function withPeaks(
   failures: FailureRuns,
-  load: LoadRuns,
+  load: LoadAndSurvivors,
   simulator: Simulator,
-  defaultLimit: string | null,
+  options: ReviewOptions,
 ): Promise<FailureRuns> {
   const { figures } = failures;
   if (figures.review.length === 0) return failures;
 
   const { scenario } = load.everyJob.baseline.run;
-  const judges = await judgesOf(load, simulator, defaultLimit);
-  const judged = (row: DesignReviewRow): DesignReviewRow => {
+  const successorsOf = (row: DesignReviewRow): (Server | undefined)[] => {
     const successors = successorsAfter(scenario, row);
-    const choices = (successors.length > 0 ? successors : [undefined]).map((successor) =>
+    return successors.length > 0 ? successors : [undefined];
+  };
+  const peaks = await estimatePeaks(load, simulator);
+  const rows = figures.losses
+    .filter(({ loss, method }) => method !== 'none' && mustSurvive(scenario, loss))
+    .flatMap((row) => successorsOf(row).map((each) => ({ ...row, successor: each?.name })));
+  const required = { rows, isExact: true, peaks, leftBy };
+  const survivors = await runWorstSurvivors(required, load, simulator, options);
+
+  const judges = judgesOf(load, peaks, survivors, options);
+  const judged = (row: DesignReviewRow): DesignReviewRow => {
+    const choices = successorsOf(row).map((successor) =>
       judges.map((judge) => judge(row, successor)).reduce(worseOf),
     );
     // A person promotes a standby that suffices, but an HA manager may promote any candidate.
@@ -76,47 +91,47 @@ function worseOf(one: DesignReviewRow, other: DesignReviewRow): DesignReviewRow 
   return (harmOf(other) - harmOf(one) || rise) > 0 ? other : one;
 }
 
-/** Returns a judge for each peak, whose estimates the window of that peak has corrected. */
-async function judgesOf(
-  load: LoadRuns,
-  simulator: Simulator,
-  defaultLimit: string | null,
-): Promise<Judge[]> {
+/** Returns the estimate of each peak, which the window of that peak has corrected. */
+async function estimatePeaks(load: LoadRuns, simulator: Simulator): Promise<Estimate[]> {
   const { baseline } = load.everyJob;
-  const { run } = baseline;
-  const checks = run.scenario.slo.filter(isAboutServing);
-  const missed = missedOf(
-    statedChecks({ checks, defaultLimit }).map((check) => judgeLoad(requirementOf(check), load)),
-  );
-  // A scenario that states `size.max_utilization` may allow a saturated server.
-  const margin = marginFor(sizeSectionOf(run.values), USUAL_CPU_TARGET);
-  const miss = overloadOf(load, margin) ?? describeMiss(missed);
-  const judges: Judge[] = [];
+  const estimates: Estimate[] = [];
   for (const [i, peak] of baseline.peaks.entries()) {
-    const window = load.windows[i] ?? peak;
     const demand = await demandAt(baseline, peak, simulator);
-    const fitted = calibratedBy(window, demand, topologyFrom(run));
+    estimates.push(calibratedBy(load.windows[i] ?? peak, demand, topologyFrom(baseline.run)));
+  }
+  return estimates;
+}
+
+/** Returns a judge for each peak. */
+function judgesOf(
+  load: LoadRuns,
+  peaks: readonly Estimate[],
+  survivors: SurvivorsRun | null,
+  options: ReviewOptions,
+): Judge[] {
+  const miss = findHealthyMiss(load, options);
+  return peaks.map((fitted, i): Judge => {
+    const windows = load.windows.slice(i, i + 1);
     const { situation, resources } = fitted;
     const limits: Limits = {
-      checks,
-      defaultLimit,
-      isClosed: hasClosedLoop(window.run.scenario),
-      latencyFactors: latencyFactorsOf([window], fitted, false),
+      checks: servingChecks(load),
+      defaultLimit: options.defaultLimit ?? null,
+      isClosed: hasClosedLoop(situation.scenario),
+      latencyFactors: latencyFactorsOf(windows, fitted, false),
       factorsAfterLoss: new Map(),
       provenShares: new Map(resources.map((each) => [each.name, shareOfLimit(each)])),
     };
     const key = servingKey(situation, situation);
-    const unchanged: SimulatedState = { key, basis: 'unchanged', miss, p99: p99Of([window]) };
-    judges.push((row, successor) => {
+    const unchanged: SimulatedState = { key, basis: 'unchanged', miss, p99: p99Of(windows) };
+    const states = survivors ? [unchanged, survivors] : [unchanged];
+    return (row, successor) => {
       const nameOf = (name: string) =>
         successor ? name.replace(`${successor.primary} `, `${successor.name} `) : name;
-      const lostServers = stillLost(row, baseline);
+      const lostServers = stillLost(row, load.everyJob.baseline);
       const exact = { ...row, lostServers, successor: successor?.name };
-      const need = { ...limits, nameOf };
-      return withSurvivors(row, { need, peaks: [fitted] }, [unchanged], exact);
-    });
-  }
-  return judges;
+      return withSurvivors(row, { need: { ...limits, nameOf }, peaks: [fitted] }, states, exact);
+    };
+  });
 }
 
 /** Leaves out the servers that a repair must replace, because some clients can reach no other. */
