@@ -12,7 +12,6 @@ import { CannotStudy, problemsText, type SimulationRequest } from '../../studies
 import type { DesignsOptions } from '../commands/compare-options.ts';
 import type { Search } from '../search.ts';
 import { SearchStopped } from '../simulator.ts';
-import { screenFile } from './screened-topology.ts';
 import type { Subject } from './subjects.ts';
 
 /** Whether a file describes more than a workload, which needs one server of any kind. */
@@ -35,7 +34,8 @@ export function reviewOwn(
   { availability, estimate }: DesignsOptions,
   run = requestOf(search).run,
 ): Promise<Reviewed> {
-  return (estimate ? screenFile : reviewFile)(run, search.simulator, {
+  return reviewFile(run, search.simulator, {
+    depth: estimate ? 'screen' : 'confirm',
     name,
     kind: variant === undefined ? 'file' : 'variant',
     seed: requestOf(search).seed,

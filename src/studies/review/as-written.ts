@@ -35,6 +35,8 @@ import { ALLOWED_FOR, warningsByName } from './warnings.ts';
 export interface WrittenOptions extends Pick<ReviewedTopology, 'name' | 'kind' | 'seed'> {
   /** Default the run's title. */
   readonly summary?: string;
+  /** Default `confirm`. A screening runs no failure, and can fail but never passes. */
+  readonly depth?: Review['depth'];
   /** False runs no failure, and so leaves out the recovery table. */
   readonly availability?: boolean;
   /** The value of `--utilization`. */
@@ -65,7 +67,8 @@ export async function reviewAsWritten(
   options: WrittenOptions,
   confirmed?: { readonly runs: Runs | undefined; readonly defaultLimit: string | null },
 ): Promise<BuiltTopology> {
-  const { name, kind, seed, summary = run.title, availability = true, onStep } = options;
+  const { name, kind, seed, summary = run.title, depth = 'confirm', onStep } = options;
+  const availability = depth === 'confirm' && options.availability !== false;
   const { scenario, values } = run;
   onStep?.(`running ${name}`, { until: availability ? LOAD_SHARE : 1, runs: 2 });
   const ownSites = regionsOf(scenario).filter((each) => isOwnSite(scenario, each));
@@ -78,7 +81,7 @@ export async function reviewAsWritten(
   const section = sizeSectionOf(values);
   const isStated = section?.max_utilization !== undefined;
   const margin = { ...marginFor(section, USUAL_CPU_TARGET, options.utilization), isStated };
-  const asked = { depth: 'confirm', seed, recovery: availability, margin, onRecovery } as const;
+  const asked = { depth, seed, recovery: availability, margin, onRecovery };
   const calm = await deriveOrThrow(simulator, run, scenario.faults[0] ? withoutFaults(run) : {});
   const { runs: earlier, defaultLimit = null } = confirmed ?? {};
   const { review: found, runs } = await review(

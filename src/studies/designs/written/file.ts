@@ -3,11 +3,14 @@
 import type { Run } from '../../../scenario/variants.ts';
 import type { OpenHardwareOptions } from '../../choose/open/choose.ts';
 import { chooseOpenHardware } from '../../choose/open/choose.ts';
+import { openEntryOf } from '../../choose/open/entry.ts';
 import { deriveOrThrow } from '../../experiments/executor.ts';
 import type { Reviewed, WrittenOptions } from '../../review/as-written.ts';
 import { reviewAsWritten } from '../../review/as-written.ts';
 import { siteLossOf } from '../../review/sites.ts';
-import type { Simulator } from '../../simulator.ts';
+import { CannotStudy, type Simulator } from '../../simulator.ts';
+
+const NOT_CHOSEN = 'choosing a machine takes many runs; leave out --estimate';
 
 /** Reviews a run of a file, after it has chosen the machine that the file leaves open, if any. */
 export async function reviewFile(
@@ -15,6 +18,8 @@ export async function reviewFile(
   simulator: Simulator,
   options: WrittenOptions & OpenHardwareOptions & { readonly survivesSite?: boolean },
 ): Promise<Reviewed> {
+  if (options.depth === 'screen' && openEntryOf(given) !== null)
+    throw new CannotStudy([given.locate({ path: ['size', 'hardware'], why: NOT_CHOSEN })]);
   const site = options.survivesSite ? { 'drill.survive.loss': siteLossOf(given) } : {};
   const asked = await deriveOrThrow(simulator, given, site);
   const { run, choice } = await chooseOpenHardware(asked, simulator, options);
