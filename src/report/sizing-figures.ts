@@ -143,10 +143,9 @@ export function yearText({ least, most }: Availability): string {
 
 function confirmationText(confirmation: Confirmation): string {
   const { seeds, cycleShare, vacuums, hasWholeScenario } = confirmation;
-  const isPartial = cycleShare > 0 && cycleShare < 1;
-  const cycle = isPartial
-    ? `${formatPercent(cycleShare)} of a checkpoint cycle`
-    : 'a run at each peak';
+  const steady =
+    cycleShare < 1 ? `${formatPercent(cycleShare)} of a checkpoint cycle` : 'its steady state';
+  const cycle = cycleShare > 0 ? steady : 'a run at each peak';
   return (
     `it passed in ${hasWholeScenario ? 'the whole scenario and in ' : ''}${cycle}` +
     `${vacuums > 0 ? `, with ${counted(vacuums, 'vacuum')}` : ''}; the random seeds were ` +

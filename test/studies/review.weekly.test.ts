@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { loadScenario, simulate } from '../../src/index.ts';
+import { planSearch } from '../../src/studies/choose/plan.ts';
 import { deriveOrThrow } from '../../src/studies/experiments/executor.ts';
 import { TRANSACTION_PROFILES } from '../../src/studies/experiments/instruments/transactions.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
@@ -40,6 +41,26 @@ function counting() {
   };
   return { simulator, counts };
 }
+
+/** Returns a simulator whose results pass through `alter`. */
+function altering(alter) {
+  const local = localSimulator();
+  return {
+    ...local,
+    async simulate(requests) {
+      const results = await local.simulate(requests);
+      return results.map((result, i) => alter(requests[i].run, result, requests[i]));
+    },
+  };
+}
+
+const withMetrics = (result, added) => ({ ...result, metrics: { ...result.metrics, ...added } });
+const showing = (metrics, isWanted) =>
+  altering((run, result, request) =>
+    isWanted(run, request) ? withMetrics(result, metrics) : result,
+  );
+const isCycle = ({ scenario }) => scenario.servers.get('pg1').start.isSteady;
+const BACKLOG = { 'clients.app.unfinished': 1e6, 'clients.app.queue.longest_wait': 1000 };
 
 test('a confirmation after a screening has the evidence and the runs of one alone', async () => {
   const run = loaded();
@@ -102,15 +123,14 @@ test("a scenario's own faults decide the checks about them", async () => {
   ]);
 });
 
-test('a cycle is run near a limit or on request, and otherwise not', async () => {
+test('a cycle is run near a limit, and otherwise not', async () => {
   const local = localSimulator();
   const cyclesIn = ({ loaded: all, windows, forLimits }) =>
     all.length - windows.length + forLimits.length;
   const plain = await review(loaded(), CONFIRM, local);
   const p99 = plain.review.groups[0].latency.p99;
   const near = await review(loaded({ slo: [`latency.p99 < ${1150 * p99}ms`] }), CONFIRM, local);
-  const asked = await review(loaded(), { ...CONFIRM, cycle: true }, local);
-  expect([plain, near, asked].map(({ runs }) => cyclesIn(runs))).toEqual([0, 1, 1]);
+  expect([plain, near].map(({ runs }) => cyclesIn(runs))).toEqual([0, 1]);
 });
 
 test('a window that does less work than its reference misses an implied check', async () => {
@@ -151,11 +171,79 @@ test('a brief recovery judges downtime by the standard failure, also in a screen
   expect(verdictOf(found.review, null).status).toBe('misses');
 });
 
-test('a cycle that must miss its limit can end early', async () => {
+test('a cycle that must miss its limit can end early, and is then no overload', async () => {
   const run = loaded({ slo: ['latency.p99 < 1us'] });
-  const found = await review(run, { ...CONFIRM, cycle: true, stopsEarly: true }, localSimulator());
-  expect(found.runs.loaded.at(-1)?.isStopped).toBe(true);
+  const options = { ...CONFIRM, stopsEarly: true };
+  const slo = [{ text: 'latency.p99 < 1us', basis: 'before-write-back' }];
+  const simulator = altering((each, result) =>
+    isCycle(each) ? withMetrics(result, BACKLOG) : { ...result, slo },
+  );
+  const found = await review(run, options, simulator);
+  expect(found.runs.forLimits.at(-1)?.isStopped).toBe(true);
   expect(missedOf(found.review.checks)).toHaveLength(1);
+  expect(found.review.overload).toBeNull();
+});
+
+test('a backlog that grows only in a cycle is an overload', async () => {
+  const plain = await review(loaded(), CONFIRM, localSimulator());
+  const run = loaded({ slo: [`latency.p99 < ${1150 * plain.review.groups[0].latency.p99}ms`] });
+  const found = await review(run, CONFIRM, showing(BACKLOG, isCycle));
+  expect(found.review.overload).toBe('the backlog of app grows');
+});
+
+test('a backlog that grows in the whole run is an overload, unless the load varies', async () => {
+  const overloadAt = async (rate: unknown) => {
+    const workload = { pgbench: { scale: 1 }, clients: { app: { count: 4, rate } } };
+    const run = loaded({ workload, duration: '7s' });
+    const simulator = showing(BACKLOG, ({ scenario }) => scenario.duration === 7e9);
+    return (await review(run, { ...CONFIRM, whole: true }, simulator)).review.overload;
+  };
+  expect(await overloadAt('50/s')).toBe('the backlog of app grows');
+  expect(await overloadAt({ ramp: { '0s': '20/s', '4s': '50/s' } })).toBeNull();
+});
+
+test.each([
+  ['the whole run of a short file', {}, () => true],
+  ['the run with jobs', { job: { count: 1, at: ['3s'], run: 'select-only' } }, ({ stop }) => stop],
+])('a crash in %s is a miss', async (_, jobs, isWanted) => {
+  const clients = { app: { count: 4, rate: '50/s' }, ...jobs };
+  const run = loaded({ duration: '7s', workload: { pgbench: { scale: 1 }, clients } });
+  const simulator = showing(
+    { 'servers.pg1.oom_kills': 1 },
+    ({ scenario }, request) => scenario.duration === 7e9 && isWanted(request),
+  );
+  const found = await review(run, CONFIRM, simulator);
+  expect(missedOf(found.review.checks)).toMatchObject([{ text: 'servers.pg1.oom_kills == 0' }]);
+});
+
+test('a pass within the noise meets the requirements, but lacks the margin', async () => {
+  const found = await review(loaded(), CONFIRM, localSimulator());
+  const verdictWith = (...lefts: number[]) => {
+    const results = lefts.map((left) => ({ text: 'a < 10', left, right: 10, holds: left < 10 }));
+    return verdictOf({ ...found.review, close: [results] }, USUAL);
+  };
+  expect(verdictWith(9, 9.1)).toMatchObject({ status: 'meets', hasMargin: true });
+  expect(verdictWith(9, 11, 9.1)).toMatchObject({ status: 'meets', hasMargin: false });
+});
+
+test('a search measures its workload with the slowest synchronous standby', async () => {
+  const app = { count: 2, think: '10ms', run: 'simple-update' };
+  const run = loaded({
+    network: { zones: { a: 'east', b: 'west' }, rtt: { 'east~west': '30ms' } },
+    servers: {
+      pg1: { zone: 'a' },
+      pg2: { zone: 'a', standby_of: 'pg1' },
+      pg3: { zone: 'b', standby_of: 'pg1' },
+    },
+    patroni: { synchronous_mode: 'on' },
+    etcd: { members: ['a', 'a', 'b'] },
+    workload: { pgbench: { scale: 1 }, clients: { app } },
+  });
+  const local = localSimulator();
+  const plan = await planSearch(run, local, 1);
+  const known = { ...plan.known, place: async (each) => each };
+  const found = await review(plan.whole, { ...SCREEN, known }, local);
+  expect(found.review.implied.map(({ holds }) => holds)).toEqual([true, true]);
 });
 
 test("the peak after a required loss is run on the successor's machine", async () => {

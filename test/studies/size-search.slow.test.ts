@@ -252,14 +252,30 @@ describe('confirmation', () => {
     expect(sizing.warnings.join()).toMatch(/on m7g.medium.*fails amid its checkpoints/);
   });
 
-  test('takes the majority of seeds, and says that the limit is within the noise', async () => {
+  test('takes the majority of seeds, but recommends no pass within the noise', async () => {
     const factor = (run, seed) => (isSmallest(run) ? [2.4, 2.3, 2.6][seed - 1] : 1);
     const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands, factor });
     expect(sizing.winner.choice.instance).toBe('m7g.medium');
-    expect(sizing.codedWarnings).toContainEqual(
-      expect.objectContaining({ code: 'within-noise', check: 'latency.p99 < 5ms' }),
-    );
-    expect(sizing.recommended.confirmation.seeds).toEqual([1, 2, 3]);
+    expect(sizing.winner.confirmation.seeds).toEqual([1, 2, 3]);
+    expect(sizing.recommended.choice.instance).toBe('m7g.large');
+    expect(textOf(sizing)).toContain('latency.p99 < 5ms is within the noise');
+  });
+
+  test('is reported as a steady state only after a whole cycle', async () => {
+    const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands });
+    const textWith = (cycleShare) => {
+      const confirmation = { ...sizing.recommended.confirmation, cycleShare };
+      return textOf({ ...sizing, recommended: { ...sizing.recommended, confirmation } });
+    };
+    expect(textWith(0)).toContain('it passed in a run at each peak');
+    expect(textWith(0.5)).toContain('it passed in 50% of a checkpoint cycle');
+    expect(textWith(1)).toContain('it passed in its steady state');
+  });
+
+  test('holds no dearer candidate than the recommended one to the margin', async () => {
+    const options = { exhaustive: true };
+    const { counts } = await search({ slo: 'latency.p99 < 5ms' }, { demands }, options);
+    expect(counts).toMatchObject({ simulated: 5, marginRuns: 1 });
   });
 
   test('rejects a candidate that passes only with the first seed', async () => {

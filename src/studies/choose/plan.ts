@@ -15,6 +15,7 @@ import type { Demand } from '../estimate/demand.ts';
 import type { Estimate } from '../estimate/estimate.ts';
 import { topologyFrom } from '../estimate/topology.ts';
 import { deriveOrThrow, prepare } from '../experiments/executor.ts';
+import { withSlowestChoice } from '../failover/repeats/choices.ts';
 import { type Clock, withEveryJob } from '../review/every-job.ts';
 import { impliedBy } from '../review/implied.ts';
 import { costOfWhole, MOST_WHOLE_WORK } from '../review/jobs.ts';
@@ -45,7 +46,7 @@ export interface PlannedPeak extends Peak {
 
 export interface Plan {
   readonly simulator: Simulator;
-  /** The scenario as written, at its own time of day. */
+  /** The scenario as written, at its own time of day, with the slowest synchronous standbys. */
   readonly baseline: Baseline;
   /** The peaks of all jobs. The one with the most transactions comes first. */
   readonly peaks: readonly PlannedPeak[];
@@ -68,7 +69,7 @@ export interface Plan {
 export async function planSearch(given: Run, simulator: Simulator, seed: number): Promise<Plan> {
   const derive = (from: Run, changes: Changes) => deriveOrThrow(simulator, from, changes);
   const measure = (each: Run) => measureBaseline(each, simulator, seed);
-  const baseline = await measure(given);
+  const baseline = await measure(await withSlowestChoice(given, simulator));
   const { baseline: all, clocks, open } = await withEveryJob(baseline, simulator, measure);
   const { scenario, values } = given;
   const section = sizeSectionOf(values);

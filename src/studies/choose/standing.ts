@@ -2,6 +2,7 @@
 
 import { formatPercent } from '../../kernel/format.ts';
 import { peakTarget, ROUNDING } from '../review/margin.ts';
+import { findNoise } from '../review/verdict.ts';
 import { missedOf } from '../verdicts/judge.ts';
 import { NEAR_MISS, shortfallOf } from '../verdicts/noise.ts';
 import { findExcess, findSharedFailure, leastUses } from './bounds.ts';
@@ -131,6 +132,8 @@ function findLack(reviews: Reviews, candidate: Candidate, isLater: boolean): Obj
     const missed = missesOf(reviewed);
     const text = `it misses ${missed.map((each) => each.text).join(' and ')}`;
     if (missed.length > 0) return { kind: 'margin', text, missed };
+    const noise = findNoise(review);
+    if (noise !== null) return { kind: 'noise', text: noise, missed: [] };
     const allowed = formatPercent(missedOf(marginChecks)[0]?.right ?? plan.margin.cpu);
     const open = plan.current.openEntry?.servers;
     const cpus = review.machines.filter(({ server }) => open?.includes(server) ?? true);

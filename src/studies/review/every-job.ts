@@ -83,6 +83,7 @@ export async function runEveryJob(
   return {
     unmet: ordered.filter((one, i) => ordered.findIndex(({ text }) => text === one.text) === i),
     dropped: outcomes.find(({ dropped }) => dropped !== null)?.dropped ?? null,
+    crashes: outcomes.flatMap(({ crashes }) => crashes),
     events: outcomes.flatMap(({ events }) => events),
   };
 }

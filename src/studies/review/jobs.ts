@@ -21,6 +21,7 @@ import type { Sample, Simulator } from '../simulator.ts';
 import { isFloor, isLeftOpen, isSteady, type Judgement, judge } from '../verdicts/judge.ts';
 import { NEAR_MISS } from '../verdicts/noise.ts';
 import { droppedLoadOf } from '../verdicts/overload.ts';
+import { crashesIn } from './implied.ts';
 import { devicesIn } from './margin.ts';
 import type { Saturation } from './result.ts';
 
@@ -39,6 +40,8 @@ export interface JobsOutcome {
   readonly unmet: readonly Judgement[];
   /** Describes the requests that were shed or timed out; null if there are next to none. */
   readonly dropped: string | null;
+  /** A miss for each server that ran out of memory or panicked. */
+  readonly crashes: readonly Judgement[];
   /** Says that the jobs decide, if it has failed. */
   readonly events: readonly string[];
 }
@@ -92,8 +95,10 @@ export async function runWithJobs(
     .map((check) => judge(requirementOf(check), { whole, peaks }))
     .filter((each) => !each.holds && (each.lacks === undefined || isLeftOpen(each)));
   const dropped = droppedLoadOf(whole.run, whole.result.metrics);
-  const hasFailed = dropped !== null || unmet.some(({ undecided }) => !undecided);
-  return { unmet, dropped, events: hasFailed ? [jobsText(run, load)] : [] };
+  const crashes = crashesIn(whole);
+  const hasFailed =
+    dropped !== null || crashes.length > 0 || unmet.some(({ undecided }) => !undecided);
+  return { unmet, dropped, crashes, events: hasFailed ? [jobsText(run, load)] : [] };
 }
 
 export function jobsText({ scenario }: Run, load: number): string {

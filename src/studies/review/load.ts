@@ -6,12 +6,14 @@ import { SATURATED } from '../../measure/utilization/resources.ts';
 import type { CheckRequirement } from '../../run/requirements.ts';
 import { requirementOf } from '../../run/requirements.ts';
 import { checkedMetrics, isAbout } from '../../scenario/checks/concerns.ts';
+import { loadVaries } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Baseline } from '../baseline/baseline.ts';
 import { meanLoadOf } from '../baseline/mean-load.ts';
 import { hasClosedLoop } from '../baseline/rates.ts';
 import { conduct, conductOne, samplesOf } from '../experiments/executor.ts';
 import { inLockstep } from '../lockstep.ts';
+import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { warmStart } from '../shortcuts/start.ts';
 import type { Sample, Simulator } from '../simulator.ts';
 import {
@@ -77,7 +79,7 @@ export async function screenLoad(baseline: Baseline, simulator: Simulator): Prom
     wholes: [],
     whole: null,
     billed,
-    jobs: { unmet: [], dropped: null, events: [] },
+    jobs: { unmet: [], dropped: null, crashes: [], events: [] },
     close: [],
     ...(await findOverload(windows, seed, simulator)),
   };
@@ -94,7 +96,7 @@ export async function confirmLoad(
   earlier?: LoadRuns,
   stated?: Run,
 ): Promise<LoadRuns> {
-  const { seed, known, cycle = false, defaultLimit = null } = options;
+  const { seed, known, defaultLimit = null } = options;
   const { run } = screened;
   const everyJob = await jobsOf(screened, simulator, known);
   const { baseline, clocks } = everyJob;
@@ -116,8 +118,7 @@ export async function confirmLoad(
   );
   const peaks = first.map((each, i) => ({ ...each, window: windows[i] ?? each.window }));
 
-  const isTooShort = options.sparesCycles ? lacksWriteBack : understatesTail;
-  const needsCycle = (window: Sample) => cycle || isTooShort(window);
+  const needsCycle = options.sparesCycles ? lacksWriteBack : understatesTail;
   const stop = stopRuleOf(options);
   const cycles = await typical(await cyclesAfter(windows, simulator, seed, needsCycle, stop));
   const judgeIn = (samples: readonly Sample[]) =>
@@ -147,8 +148,10 @@ export async function confirmLoad(
 
   const isSame = windows.every((each, i) => each === earlier?.windows[i]);
   const atPeaks = earlier && isSame ? earlier : await findOverload(windows, seed, simulator);
-  const [inCycle] = cycle ? cycles.flatMap((each) => unsustained(each) ?? []) : [];
-  const dropped = jobs.dropped ?? (whole && droppedLoadOf(whole.run, whole.result.metrics));
+  // A stopped cycle has missed a limit, and ends amid the stall that made it miss.
+  const ended = [...cycles, ...forLimits].filter(({ isStopped }) => !isStopped);
+  const [inCycle] = ended.flatMap((each) => unsustained(each) ?? []);
+  const inWhole = jobs.dropped ?? (whole && overloadOfWhole(whole));
   return {
     depth: 'confirm',
     given,
@@ -162,9 +165,16 @@ export async function confirmLoad(
     billed,
     jobs,
     close,
-    overload: atPeaks.overload ?? inCycle ?? dropped ?? findSlowBackupLink(billed),
+    overload: atPeaks.overload ?? inCycle ?? inWhole ?? findSlowBackupLink(billed),
     saturations: atPeaks.saturations,
   };
+}
+
+/** A varying load may end amid a backlog that would drain, so only its dropped requests count. */
+function overloadOfWhole(whole: Sample): string | null {
+  const { run, result } = whole;
+  const isConstant = !loadVaries(run.scenario) && !hasScheduledEvents(run.scenario);
+  return isConstant ? unsustained(whole) : droppedLoadOf(run, result.metrics);
 }
 
 async function jobsOf(

@@ -24,8 +24,6 @@ export interface ReviewOptions {
   readonly briefRecovery?: boolean;
   /** Ends a window or a cycle once it must clearly miss a limit. Its figures are then partial. */
   readonly stopsEarly?: boolean;
-  /** Makes a confirmation run a checkpoint cycle at every peak, and require that it keeps up. */
-  readonly cycle?: boolean;
   /** Runs a cycle only for a limit, so that other latencies may lack the stalls of write-back. */
   readonly sparesCycles?: boolean;
   /**

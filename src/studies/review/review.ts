@@ -69,11 +69,11 @@ export async function review(
   const simulated = requirements.map((each) =>
     withOwnFaults(judgeOne(each), faults, each.needs === 'duration' && hasEveryJob),
   );
-  const calm = [...runs.loaded, ...(whole ? [whole] : [])];
-  const all = [...calm, ...(faults?.samples ?? [])];
+  const all = [...runs.loaded, ...(whole ? [whole] : []), ...(faults?.samples ?? [])];
   const unstated = [
     ...all.flatMap(invariantsOpenIn),
-    ...[...calm, ...runs.forLimits].flatMap(crashesIn),
+    ...[...runs.loaded, ...runs.forLimits, ...runs.wholes].flatMap(crashesIn),
+    ...runs.jobs.crashes,
     ...(whole ? violationsIn(whole) : []),
     ...(faults?.violations ?? []),
   ].filter(({ text }) => simulated.every((each) => each.text !== text));

@@ -2,6 +2,7 @@
 
 import { formatPercent } from '../../kernel/format.ts';
 import { type Judgement, missedOf, undecidedOf } from '../verdicts/judge.ts';
+import { isWithinNoise } from '../verdicts/noise.ts';
 import { describeUnmeasured } from './figures.ts';
 import { excessesOver, isSaturated, type Margin } from './margin.ts';
 import type { Review } from './result.ts';
@@ -11,7 +12,7 @@ export interface Verdict {
   readonly status: 'meets' | 'misses' | 'undecided' | 'overloaded';
   /** Why the status is not `meets`. */
   readonly reason: string | null;
-  /** Whether the load is carried, with no resource above the margin. */
+  /** Whether the load is carried, with no resource above the margin and no noisy pass. */
   readonly hasMargin: boolean;
   /** Describes the busiest resource above the margin; null if there is none. */
   readonly excess: string | null;
@@ -26,7 +27,7 @@ export function verdictOf(review: Review, margin: Margin | null): Verdict {
   const checks = [...review.checks, ...(overload ? [] : missedOf(review.implied)), ...stated];
   const verdict = {
     ...statusOf(overload, checks),
-    hasMargin: !overload && !excess,
+    hasMargin: !overload && !excess && findNoise(review) === null,
     excess,
     checks,
   };
@@ -34,6 +35,16 @@ export function verdictOf(review: Review, margin: Margin | null): Verdict {
     review.depth === 'screen' ? 'it was only screened' : describeUnmeasured(review.groups);
   if (open === null || verdict.status !== 'meets') return verdict;
   return { ...verdict, status: 'undecided', reason: `undecided: ${open}` };
+}
+
+/** Names the limits that another seed may decide otherwise; null if there are none. */
+export function findNoise({ close }: Pick<Review, 'close'>): string | null {
+  const noisy = close
+    .filter(isWithinNoise)
+    .flat()
+    .filter(({ undecided }) => !undecided);
+  const texts = [...new Set(noisy.map((each) => each.text))].join(' and ');
+  return texts === '' ? null : `its margin on ${texts} is within the noise between seeds`;
 }
 
 /** Returns why the servers do not carry the load; null if they do. */

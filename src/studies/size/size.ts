@@ -162,6 +162,12 @@ async function currentOf({ whole, known, baseline, simulator }: Plan): Promise<S
   };
 }
 
+/** Counts the candidates whose runs were held to the margin. */
+function marginRunsOf({ later, candidate, objections }: Advice, today: Reviews): number {
+  const isHeld = (each: Candidate) => later !== today || each === candidate || objections.has(each);
+  return [...later.done.keys()].filter(isHeld).length;
+}
+
 async function resultOf(run: Run, search: Search, advice: Advice | null): Promise<Sizing> {
   const { scenario, variant } = run;
   const { today } = search;
@@ -214,7 +220,7 @@ async function resultOf(run: Run, search: Search, advice: Advice | null): Promis
       simulated: runs.length,
       confirmed: runs.filter(({ depth }) => depth === 'confirm').length,
       failureRuns: runs.filter(({ faults }) => faults).length,
-      marginRuns: advice?.later.done.size ?? 0,
+      marginRuns: advice ? marginRunsOf(advice, today) : 0,
       peaks: plan.peaks.length,
     },
     seconds: {

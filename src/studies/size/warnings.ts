@@ -87,7 +87,7 @@ export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warn
     ...warnIf(
       undecided && !unknown,
       { code: 'undecided' },
-      `the search reached its limit of ${MOST_CONFIRMATIONS} long runs, and left ` +
+      `the search reached its limit of ${MOST_CONFIRMATIONS} confirmations, and left ` +
         `${undecided} candidates undecided; narrow the \`size\` section or use --exhaustive`,
     ),
     ...warnIf(
