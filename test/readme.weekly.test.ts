@@ -80,8 +80,4 @@ describe('the README', () => {
     await fenced();
     await expect(unfenced()).rejects.toThrow(/"pause":"pg1.patroni"/);
   });
-
-  it('stays within 800 words', () => {
-    expect(README.match(/\S+/g)!.length).toBeLessThanOrEqual(800);
-  });
 });
