@@ -110,6 +110,13 @@ describe('no code branches on the wording of a message', () => {
     'src/scenario/schema/issues.ts', // zod
     'src/cli/exports.ts', // V8
     'src/cli/hints/synonyms.ts', // commander
+    'scripts/mutants/counted.ts', // vitest
+  ];
+  /** These are oracles of tests, which read pgherd's messages as a user would. */
+  const ORACLES = [
+    'scripts/diagnoses/bottleneck-rows.ts',
+    'scripts/laws/fast-laws.ts',
+    'scripts/laws/study-laws.ts',
   ];
 
   test.each([
@@ -123,7 +130,7 @@ describe('no code branches on the wording of a message', () => {
 
   test('in the source and the programs beside it', () => {
     const found = sourceFiles('src', 'bench', 'scripts', 'validation')
-      .filter(({ path }) => !FOREIGN.some((each) => path.startsWith(each)))
+      .filter(({ path }) => ![...FOREIGN, ...ORACLES].some((each) => path.startsWith(each)))
       .flatMap(({ path, text }) =>
         [...text.matchAll(BRANCH)].map(({ index }) => `${path}:${lineOf(text, index)}`),
       );

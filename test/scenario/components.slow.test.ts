@@ -18,6 +18,7 @@ const SHARED = [
     'charges.ts',
     'free-hosts.ts',
     'outage-causes.ts',
+    'pinned-endpoints.ts',
     'slot-names.ts',
     'causes/catalog.ts',
     'fencing/build.ts',

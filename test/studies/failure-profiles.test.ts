@@ -8,7 +8,8 @@ import { entryOf, outcomesIn } from '../../src/studies/designs/failures/entries.
 import { confirmedFailures, estimatedFailures } from '../../src/studies/designs/failures/index.ts';
 import { FAILURE_PROFILES } from '../../src/studies/designs/failures/lookup.ts';
 import { NeutralNames } from '../../src/studies/designs/failures/names.ts';
-import { deriveOrThrow } from '../../src/studies/experiments/executor.ts';
+import { deriveOrThrow, readingOf } from '../../src/studies/experiments/executor.ts';
+import { TRANSACTION_PROFILES } from '../../src/studies/experiments/instruments/transactions.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { describePermanentMiss } from '../../src/studies/verdicts/survival.ts';
 
@@ -288,7 +289,9 @@ test('a shipped profile is confirmed and judged with two loads and no run', asyn
     slo,
     drill: { rto: '5s', survive: { rto: '1min' }, availability: '99%' },
   });
-  const question = { ...questionOf('patroni', run), windows: [{ run }], isBuiltIn: true };
+  const transactions = await readingOf(localSimulator(), TRANSACTION_PROFILES, run, null);
+  const known = { windows: [{ run }], baseline: { run, transactions }, isBuiltIn: true };
+  const question = { ...questionOf('patroni', run), ...known };
   let loads = 0;
   const derive = (from, changes) => {
     loads++;

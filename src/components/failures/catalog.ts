@@ -47,7 +47,12 @@ export {
 } from './section.ts';
 export { withoutSpare } from './spares.ts';
 export { zoneOf } from './symmetry.ts';
-export { chooseSynchronous, slowestChoice, underEachChoice } from './synchronous-choices.ts';
+export {
+  awaitedByManager,
+  chooseSynchronous,
+  slowestChoice,
+  underEachChoice,
+} from './synchronous-choices.ts';
 export type { FailureKind, FailureMode, FailureRate, Range };
 
 /** Assumed for a manager without a leader key. No default health check is less frequent. */

@@ -1,7 +1,7 @@
 /** Works out which servers are left after a loss, in which roles, and where the clients run. */
 
 import { daemonsOf } from '../../components/catalog.ts';
-import { awaitedByManager } from '../../components/failures/synchronous-choices.ts';
+import { awaitedByManager } from '../../components/failures/catalog.ts';
 import { managerOf } from '../../components/managers/catalog.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import { roundTripSeconds } from '../../scenario/resolve/network.ts';
