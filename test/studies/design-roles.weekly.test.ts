@@ -17,7 +17,8 @@ import { designRun } from '../../src/studies/designs/choice/outline.ts';
 import { coordinatorOn } from '../../src/studies/designs/choice/roles.ts';
 import { changedNeed } from '../../src/studies/designs/choice/what-if.ts';
 import { Study } from '../../src/studies/designs/study/study.ts';
-import { withSurvivors } from '../../src/studies/review/after-loss.ts';
+import { situationAfter, withSurvivors } from '../../src/studies/review/after-loss.ts';
+import { servingKey } from '../../src/studies/review/surviving-state.ts';
 
 const GIB = 1024 ** 3;
 const SHOP = { workload: 'shop', load: 1000, reads: 0.8, dataBytes: GIB, region: 'us-east-1' };
@@ -145,6 +146,20 @@ describe('after a loss', () => {
       carried.push(left(found, 'promotion', ...lost.map(({ name }) => name)).carriesPeak);
     }
     expect(carried).toEqual([false, true]);
+  });
+
+  test('a run overrules the estimate of its own peak only', async () => {
+    const { need, busiest } = (await estimate('rds-multi-az', { ...WEB, load: 100 })).chosen;
+    const slow = { ...need, defaultLimit: null, latencyFactors: new Map([['latency.p99', 1e4]]) };
+    const row = { loss: 'host', method: 'failover', lostServers: ['pg1'] };
+    const key = servingKey(situationAfter(row, busiest.situation), busiest.situation);
+    const run = { key, basis: 'simulated', miss: null, p99: 0.01, peak: 0 };
+    const at = (...peaks) => withSurvivors(row, { need: slow, peaks }, [run]).afterwards;
+    expect(at(busiest)).toMatchObject({ basis: 'simulated', miss: null });
+    expect(at(busiest, busiest)).toMatchObject({
+      basis: 'calculated',
+      miss: expect.stringContaining('would miss latency.p99'),
+    });
   });
 
   test('a promoted reader serves no more as a replica, unlike an idle standby', async () => {

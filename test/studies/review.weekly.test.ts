@@ -1,6 +1,6 @@
 /** The depths of a review, the runs that it reuses, and the verdict under each margin. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { loadScenario, simulate } from '../../src/index.ts';
 import { planSearch } from '../../src/studies/choose/plan.ts';
 import { deriveOrThrow } from '../../src/studies/experiments/executor.ts';
@@ -8,8 +8,9 @@ import { TRANSACTION_PROFILES } from '../../src/studies/experiments/instruments/
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { impliedBy } from '../../src/studies/review/implied.ts';
 import { findHealthyMiss } from '../../src/studies/review/recovery/surviving-run.ts';
+import { withPeaks } from '../../src/studies/review/recovery/survivors.ts';
 import { review } from '../../src/studies/review/review.ts';
-import { verdictOf } from '../../src/studies/review/verdict.ts';
+import { findNoise, verdictOf } from '../../src/studies/review/verdict.ts';
 import { missedOf } from '../../src/studies/verdicts/judge.ts';
 
 const SCREEN = { depth: 'screen', seed: 1, recovery: false } as const;
@@ -68,7 +69,7 @@ test('a confirmation after a screening has the evidence and the runs of one alon
   const expected = await review(run, CONFIRM, alone.simulator);
   const screened = await review(run, SCREEN, staged.simulator);
   expect(staged.counts.runs).toBe(1);
-  expect(verdictOf(screened.review, USUAL)).toMatchObject({ status: 'undecided', hasMargin: true });
+  expect(verdictOf(screened.review, USUAL)).toMatchObject({ status: 'undecided', excess: null });
 
   const confirmed = await review(run, CONFIRM, staged.simulator, screened.runs);
   expect(confirmed.review).toEqual(expected.review);
@@ -88,7 +89,7 @@ test('a confirmation after a screening has the evidence and the runs of one alon
     null,
   ]);
   const tight = verdictOf(confirmed.review, { ...USUAL, cpu: 0, disk: 0, isStated: true });
-  expect(tight).toMatchObject({ status: 'misses', hasMargin: false });
+  expect(tight).toMatchObject({ status: 'misses', excess: expect.stringContaining('busy') });
 });
 
 test('a known workload is not measured again, and gives the same evidence', async () => {
@@ -216,14 +217,15 @@ test.each([
   expect(missedOf(found.review.checks)).toMatchObject([{ text: 'servers.pg1.oom_kills == 0' }]);
 });
 
-test('a pass within the noise meets the requirements, but lacks the margin', async () => {
+test('a pass within the noise meets the requirements, but is named', async () => {
   const found = await review(loaded(), CONFIRM, localSimulator());
   const verdictWith = (...lefts: number[]) => {
     const results = lefts.map((left) => ({ text: 'a < 10', left, right: 10, holds: left < 10 }));
-    return verdictOf({ ...found.review, close: [results] }, USUAL);
+    const close = { ...found.review, close: [results] };
+    return [verdictOf(close, USUAL).status, findNoise(close)];
   };
-  expect(verdictWith(9, 9.1)).toMatchObject({ status: 'meets', hasMargin: true });
-  expect(verdictWith(9, 11, 9.1)).toMatchObject({ status: 'meets', hasMargin: false });
+  expect(verdictWith(9, 9.1)).toEqual(['meets', null]);
+  expect(verdictWith(9, 11, 9.1)).toEqual(['meets', expect.stringContaining('a < 10')]);
 });
 
 test('a search measures its workload with the slowest synchronous standby', async () => {
@@ -271,4 +273,68 @@ test("the peak after a required loss is run on the successor's machine", async (
   expect(afterwards.basis).toBe('simulated');
   expect(Math.abs(afterwards.p99 / slow - 1)).toBeLessThan(0.25);
   expect(found.checks.map(({ holds }) => holds)).toEqual([true, false]);
+});
+
+describe('after a failover', () => {
+  const hasLoss = ({ scenario }) => scenario.faults.length > 0;
+
+  /** Returns the state that the loss of pg1 leaves, without a run of the failover itself. */
+  async function afterwards(values: object, simulator = localSimulator()) {
+    const run = loaded({ drill: { survive: { loss: 'host' } }, ...values });
+    const { runs } = await review(run, CONFIRM, simulator);
+    const rows = [{ loss: 'host', method: 'failover', needsPerson: false, lostServers: ['pg1'] }];
+    const failures = { figures: { review: rows, losses: rows } };
+    return (await withPeaks(failures, runs, simulator, CONFIRM)).figures.losses[0].afterwards;
+  }
+
+  /** Many reads come first, and then fewer writes. After the loss, a statement takes 60 ms. */
+  const twoPeaks = (limit: string) => {
+    const group = (run, steps) => ({ count: 30, zone: 'a', connect: 'pg1', run, rate: { steps } });
+    const clients = {
+      early: group('select-only', { '0s': '100/s', '30s': 0 }),
+      late: group('simple-update', { '0s': 0, '30s': '40/s' }),
+    };
+    return {
+      duration: '60s',
+      network: { zones: { a: 'east', b: 'east' }, rtt: { 'a~b': '60ms' } },
+      servers: { pg1: { zone: 'a' }, pg2: { zone: 'b', standby_of: 'pg1' } },
+      workload: { pgbench: { scale: 1 }, clients },
+      slo: [limit],
+    };
+  };
+
+  test('a run at the slowest peak does not overrule the estimate of another', async () => {
+    const quick = showing({ 'latency.p99': 0.001 }, hasLoss);
+    expect((await afterwards(twoPeaks('latency.p99 < 150ms'), quick)).miss).toBeNull();
+    expect(await afterwards(twoPeaks('latency.p99 < 40ms'), quick)).toMatchObject({
+      basis: 'calculated',
+      miss: 'it would miss latency.p99 < 40ms',
+    });
+  });
+
+  test('a floor on throughput must hold at one peak, which need not be the slowest', async () => {
+    const values = twoPeaks('throughput.tps > 70');
+    expect((await afterwards(values)).miss).toBeNull();
+    const slow = showing({ 'throughput.tps': 50 }, hasLoss);
+    expect((await afterwards(values, slow)).miss).toBe('it misses throughput.tps > 70');
+  });
+
+  test.each([
+    ['two', 'simulated'],
+    ['one', 'calculated'],
+  ])('a standby on host %s still serves reads, which is %s', async (host, basis) => {
+    const standbys = { hosts: ['pg2', 'pg3'], target_session_attrs: 'standby' };
+    const connect = { ...standbys, connect_timeout: '2s' };
+    const app = { count: 4, rate: '50/s', run: 'select-only', connect };
+    const found = await afterwards({
+      hosts: { one: {}, two: {} },
+      servers: {
+        pg1: {},
+        pg2: { standby_of: 'pg1', host: 'one' },
+        pg3: { standby_of: 'pg1', host },
+      },
+      workload: { pgbench: { scale: 1 }, clients: { app } },
+    });
+    expect(found).toMatchObject({ basis, miss: null });
+  });
 });

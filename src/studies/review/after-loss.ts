@@ -44,6 +44,8 @@ export interface SimulatedState {
   /** See `servingKey`. */
   readonly key: string;
   readonly basis: 'simulated' | 'unchanged';
+  /** The position of the only peak at which it ran; absent if it ran at all of them. */
+  readonly peak?: number;
   /** Why it does not meet the requirements; null if it does. */
   readonly miss: string | null;
   readonly p99: number | null;
@@ -130,14 +132,16 @@ export function withSurvivors(
   const saturation = worstOf(states.flatMap((each) => each.saturation ?? []));
   // The estimate knows no stalls, and a loss cures nothing that the healthy run has shown.
   const healthy = simulated.find(({ basis }) => basis === 'unchanged');
-  const p99 = Math.max(...states.map((each) => each.p99));
+  const ran = simulated.find(({ key }) => states.some((each) => each.key === key));
+  const unrun = ran ? states.filter((_, i) => i !== (ran.peak ?? i)) : states;
+  const p99 = Math.max(...unrun.map((each) => each.p99));
   const expected = {
-    miss: worstOf(states.flatMap(({ slowness }) => slowness ?? []))?.text ?? null,
+    miss: worstOf(unrun.flatMap(({ slowness }) => slowness ?? []))?.text ?? null,
     p99: Number.isFinite(p99) ? Math.max(p99, healthy?.p99 ?? 0) : null,
   };
 
-  // A short run uses up no CPU credits, so it cannot rule out saturation.
-  const run = simulated.find(({ key }) => states.some((each) => each.key === key));
+  // A pass at one peak does not overrule the estimate of another.
+  const run = ran?.miss === null && expected.miss !== null ? undefined : ran;
   const { miss: ownMiss, p99: latency } = run ?? expected;
   const miss = healthy?.miss ?? ownMiss;
   const assumed = need.checks.find(({ text }) => text === need.defaultLimit);
@@ -150,6 +154,7 @@ export function withSurvivors(
     // A lost standby spares the primary a WAL sender only until it is replaced.
     cpuUtilization: Math.max(...estimates.map(({ cpu }) => cpu)),
     afterwards: {
+      // A short run uses up no CPU credits, so it cannot rule out saturation.
       basis: run && (miss !== null || saturation === null) ? run.basis : 'calculated',
       miss: saturation?.text ?? miss,
       isSaturated: saturation !== null,

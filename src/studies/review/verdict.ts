@@ -12,25 +12,18 @@ export interface Verdict {
   readonly status: 'meets' | 'misses' | 'undecided' | 'overloaded';
   /** Why the status is not `meets`. */
   readonly reason: string | null;
-  /** Whether the load is carried, with no resource above the margin and no noisy pass. */
-  readonly hasMargin: boolean;
   /** Describes the busiest resource above the margin; null if there is none. */
   readonly excess: string | null;
   /** Those of the review, the implied ones that it misses, and that of a stated margin. */
   readonly checks: readonly Judgement[];
 }
 
-/** A margin that is not stated decides only `hasMargin`. Without any, saturation passes too. */
+/** A margin that is not stated decides only `excess`. Without any, saturation passes too. */
 export function verdictOf(review: Review, margin: Margin | null): Verdict {
   const overload = overloadOf(review, margin);
   const { excess, stated } = judgeMargin(review, margin);
   const checks = [...review.checks, ...(overload ? [] : missedOf(review.implied)), ...stated];
-  const verdict = {
-    ...statusOf(overload, checks),
-    hasMargin: !overload && !excess && findNoise(review) === null,
-    excess,
-    checks,
-  };
+  const verdict = { ...statusOf(overload, checks), excess, checks };
   const open =
     review.depth === 'screen' ? 'it was only screened' : describeUnmeasured(review.groups);
   if (open === null || verdict.status !== 'meets') return verdict;

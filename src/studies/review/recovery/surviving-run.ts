@@ -15,12 +15,12 @@ import { changesOf } from '../../baseline/load.ts';
 import { isJob } from '../../baseline/load-profile.ts';
 import { type Estimate, estimate } from '../../estimate/estimate.ts';
 import type { Situation } from '../../estimate/server.ts';
-import type { Member, Topology } from '../../estimate/topology.ts';
+import { type Member, serverNamed, type Topology } from '../../estimate/topology.ts';
 import { conductOne, prepare } from '../../experiments/executor.ts';
 import type { ReviewRow } from '../../failover/review-row.ts';
 import { longerWarmup } from '../../shortcuts/window.ts';
 import type { Changes, Sample, Simulator } from '../../simulator.ts';
-import { judge, missedOf, undecidedOf } from '../../verdicts/judge.ts';
+import { isFloor, judge, missedOf, undecidedOf } from '../../verdicts/judge.ts';
 import { unsustained } from '../../verdicts/overload.ts';
 import { describeMiss, isAboutServing, type SimulatedState, statedChecks } from '../after-loss.ts';
 import { p99Of } from '../latency.ts';
@@ -41,7 +41,6 @@ const LONGEST_DETECTION_SECONDS = 300;
 
 export interface SurvivorsRun extends SimulatedState {
   readonly loss: Loss;
-  /** The position of the peak at which it ran. */
   readonly peak: number;
   /** The runs on which its latency rests. */
   readonly samples: readonly Sample[];
@@ -105,9 +104,20 @@ export async function runWorstSurvivors(
   const stated = statedChecks({ checks: servingChecks(load), defaultLimit });
   const judgeIn = (samples: readonly Sample[]) =>
     stated.map((check) => judge(requirementOf(check), { peaks: samples }));
-  const judged = judgeIn([sample]);
+  // A floor on throughput need hold at only one peak, which may not be the slowest.
+  const atPeaks = [sample];
+  const floors = stated.filter(isFloor).map(requirementOf);
+  for (const other of load.windows.filter((each) => each !== window)) {
+    const unmet = floors.filter((floor) => !judge(floor, { peaks: atPeaks }).holds);
+    if (!unmet.some((floor) => judge(floor, { peaks: [other] }).holds)) continue;
+    const further = await runAfterLoss(other.run);
+    if (further === null) return null;
+    atPeaks.push(further);
+  }
+
+  const judged = judgeIn(atPeaks);
   // A loss does not end the stalls that the healthy topology has shown.
-  const samples = [sample, ...cyclesIn(load)];
+  const samples = [...atPeaks, ...cyclesIn(load)];
   const findMiss = () =>
     describeMiss(missedOf([...judged, ...judgeIn(samples)])) ??
     unsustained(ofSurvivors(sample, after.topology));
@@ -147,9 +157,18 @@ function missingIn(after: Topology, before: Topology): Member[] {
   return before.members.filter(({ name }) => after.members.every((each) => each.name !== name));
 }
 
-/** Returns null if a server that has to move is part of a group, or shares a host. */
+/**
+ * Returns null if a server that has to move is part of a group or shares a host, or if a missing
+ * server shares its host with one that is left.
+ */
 function rearrange(run: Run, before: Topology, after: Topology, named?: string): Changes | null {
   const missing = missingIn(after, before);
+  const { hosts } = run.scenario;
+  const hostOf = ({ name }: Member) => serverNamed(run.scenario, name).host;
+  // A container also loses power with the host on which it runs.
+  const needed = after.members.map(hostOf).flatMap((name) => [name, hosts.get(name)?.host]);
+  if (missing.some((each) => needed.includes(hostOf(each)))) return null;
+
   // Clients that follow the primary to another zone are as close to it as they were.
   const isFollowed = [...after.routes].every(
     ([name, { zone }]) => zone !== before.routes.get(name)?.zone,

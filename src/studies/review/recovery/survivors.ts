@@ -123,7 +123,8 @@ function judgesOf(
     };
     const key = servingKey(situation, situation);
     const unchanged: SimulatedState = { key, basis: 'unchanged', miss, p99: p99Of(windows) };
-    const states = survivors ? [unchanged, survivors] : [unchanged];
+    // Each judge has only its own peak, which is therefore its first.
+    const states = survivors?.peak === i ? [unchanged, { ...survivors, peak: 0 }] : [unchanged];
     return (row, successor) => {
       const nameOf = (name: string) =>
         successor ? name.replace(`${successor.primary} `, `${successor.name} `) : name;
