@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { DESIGNS } from '../../src/components/wiring/catalog.ts';
+import { lastingRate } from '../../src/hardware/presets/volume.ts';
 import { compareDesigns, simulate } from '../../src/index.ts';
 import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
@@ -16,6 +17,7 @@ import { designRun, outlineOf } from '../../src/studies/designs/choice/outline.t
 import { readServer } from '../../src/studies/designs/server-names.ts';
 import { PROFILES } from '../../src/studies/designs/workloads/demand.ts';
 import { marginFor } from '../../src/studies/review/margin.ts';
+import { loaded, stubSimulator } from './size-stub.ts';
 
 const GIB = 1024 ** 3;
 const WEB = { workload: 'web', load: 600, reads: 0.8, dataBytes: GIB, region: 'us-east-1' };
@@ -73,10 +75,10 @@ describe('an estimate', () => {
       expect(chosen.monthly - Math.min(...bills)).toBeLessThan(1);
       const order = { ...chosen.offer, walBytes: need.current.walBytes, hasOtherTariff: false };
       const { run } = await designRun(basis.run, parts, basis, order, NO_RUNS);
-      const loaded = priced(appraise(need, chosen.offer, run.scenario));
+      const built = priced(appraise(need, chosen.offer, run.scenario));
       expect(run.warnings.filter(({ code }) => code === 'not-sold')).toEqual([]);
-      expect(loaded.monthly).toBeCloseTo(chosen.monthly, 1);
-      expect(loaded.busiest.resources).toEqual(chosen.busiest.resources);
+      expect(built.monthly).toBeCloseTo(chosen.monthly, 1);
+      expect(built.busiest.resources).toEqual(chosen.busiest.resources);
     },
   );
 
@@ -195,5 +197,58 @@ describe('a confirmation', () => {
     const { metrics } = await runSaved(design, { ...flooded, 'workload.clients.app.count': 40 });
     // The limit is 90% of what the CPU completes while it has a backlog.
     expect(Math.abs((0.9 * metrics['throughput.tps']) / limit - 1)).toBeLessThan(0.1);
+  });
+});
+
+describe('a limit that small machines miss on the usual disk', () => {
+  const run = loaded(`
+duration: 10min
+hardware: {db: {instance: m7g.2xlarge}}
+servers: {pg1: {}}
+workload:
+  pgbench: {scale: 1}
+  clients: {app: {count: 50, rate: 100/s, run: tpcb-like}}
+slo: [latency.p99 < 20ms]`);
+  const options = { designs: ['single'], availability: false, scaling: false };
+  const isCycle = ({ scenario }) => scenario.servers.get('pg1').start.isSteady;
+
+  /** `shown(machine, run)` gives the metrics that replace those of the formulas. */
+  async function chosen(shown) {
+    const { simulator } = stubSimulator({ demands: { app: 0.0001 } });
+    const simulate = async (requests) =>
+      (await simulator.simulate(requests)).map((result, i) => {
+        const own = requests[i].run;
+        const metrics = { ...result.metrics, ...shown(own.scenario.hardware.get('db'), own) };
+        return { ...result, metrics };
+      });
+    const [design] = (await compareDesigns(run, { ...simulator, simulate }, options)).designs;
+    return { status: design.status, ...design.figures };
+  }
+
+  test.each([
+    ['window', () => true],
+    ['cycle', isCycle],
+  ])('narrowly, in a %s, is met by the next size', async (_, misses) => {
+    const { status, vcpus, disk } = await chosen((machine, own) => {
+      const isSmall = machine.cores < 4 && machine.disk.kind === 'gp3';
+      return { 'latency.p99': isSmall ? (misses(own) ? 0.024 : 0.019) : 0.01 };
+    });
+    expect([status, vcpus, disk]).toEqual(['meets', 4, expect.stringMatching(/^gp3 /)]);
+  });
+
+  test('narrowly, like the next size, is still met by a quicker disk', async () => {
+    const { status, disk } = await chosen((machine) => ({
+      'latency.p99': machine.disk.kind === 'gp3' ? 0.024 : 0.01,
+    }));
+    expect([status, disk]).toEqual(['meets', expect.not.stringContaining('gp3')]);
+  });
+
+  test('by a backlog in a cycle is met by more IOPS', async () => {
+    const backlog = { 'clients.app.unfinished': 1e6, 'clients.app.queue.longest_wait': 1000 };
+    const { status, disk } = await chosen((machine, own) => {
+      const isSlow = lastingRate(machine.disk, 'operations') <= 3000;
+      return isSlow ? { 'latency.p99': 0.018, ...(isCycle(own) && backlog) } : {};
+    });
+    expect([status, disk]).toEqual(['meets', expect.stringMatching(/^gp3 .*IOPS/)]);
   });
 });

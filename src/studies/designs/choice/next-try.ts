@@ -3,7 +3,7 @@
  * A `history` has every trial in order, so an offer that was confirmed later appears twice.
  */
 
-import { findInstance } from '../../../hardware/presets/instances.ts';
+import { findInstance, type Instance } from '../../../hardware/presets/instances.ts';
 import { lastingRate } from '../../../hardware/presets/volume.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import type { Standing } from '../../choose/common/machine-search.ts';
@@ -14,6 +14,7 @@ import type { Offer } from '../../choose/offers.ts';
 import { RUN_TOLERANCE, SURE_SHARE } from '../../review/margin.ts';
 import { NEAR_MISS, worstShortfall } from '../../verdicts/noise.ts';
 import { type Appraisal, appraise, type Need, type Priced, priced } from './appraisal.ts';
+import { hasNoMore } from './bounds.ts';
 import { bestOn, cheapestOffer, chooseOffer, isSameDisk, offersFor, priceOf } from './choose.ts';
 import { hasMargin, type Trial } from './trial.ts';
 
@@ -52,12 +53,18 @@ export function standingOf(
   const isRuledOut = (offer: Offer) =>
     isTried(offer) || telling.some((trial) => rulesOut(trial, offer));
   if (passed === undefined) {
+    const larger = trials.filter(isNarrowMiss).flatMap((each) => nextSize(each.corrected) ?? []);
+    const hasTriedLarger = larger.some(({ offer }) => isTried(offer));
+    const [puzzling] = unexplained.length <= (hasTriedLarger ? 2 : 1) ? unexplained : [];
     const isExplained = shortfall !== null || latest.isStalled;
     const expected = isExplained ? cheapestOffer(need, isRuledOut) : null;
     const next =
-      expected ??
-      (shortfall ? chooseOffer(need) : unexplained.length === 1 && ampleOffer(latest.corrected));
-    return { best: undefined, rivals: next && !isTried(next.offer) ? [next] : [] };
+      expected ?? (shortfall ? chooseOffer(need) : puzzling && ampleOffer(puzzling.corrected));
+    // After a narrow miss the estimate is too rough to rule out the next size, which gets one try.
+    const step = isNarrowMiss(latest) && !hasTriedLarger ? nextSize(latest.corrected) : null;
+    const untried = [next, step].flatMap((each) => (each && !isTried(each.offer) ? each : []));
+    const rivals = untried.toSorted((a, b) => a.monthly - b.monthly).slice(0, 1);
+    return { best: undefined, rivals };
   }
 
   const best = passed.expected;
@@ -104,6 +111,26 @@ export function nearestTrial(history: readonly Trial[]): Trial | undefined {
 /** Whether a trial has failed although even its corrected estimate has the margin. */
 function isUnexplained(trial: Trial): boolean {
   return !hasMargin(trial) && trial.corrected.shortfall === null;
+}
+
+function isNarrowMiss({ overload, missed }: Trial): boolean {
+  return overload === null && missed.length > 0 && worstShortfall(missed) <= NEAR_MISS;
+}
+
+/**
+ * Returns the cheapest type with twice the CPUs and memory and no slower cores, with the same disk.
+ * Returns null if there is none, or if it lacks more than speed.
+ */
+function nextSize(tried: Priced): Priced | null {
+  const { need, machine, bill } = tried;
+  const own = machine.instance;
+  if (!own || bill.sizes !== null) return null;
+  const [type] = doubledTypes(tried, suitableTypes(need.current, need.instances))
+    .filter((each) => hasNoMore(own, each))
+    .toSorted((a, b) => a.hourlyPrice - b.hourlyPrice);
+  const offer = type && offersFor(need, type, true).find((each) => isSameDisk(each, tried.offer));
+  const found = offer && appraise(need, offer);
+  return found && (!found.shortfall || found.shortfall.kind === 'latency') ? priced(found) : null;
 }
 
 /**
@@ -159,7 +186,7 @@ function cheapestOf(trials: readonly Trial[]): Trial | undefined {
  */
 function ampleOffer(tried: Priced): Priced | null {
   const { need } = tried;
-  const found = cheapestOffer(doubledNeed(tried));
+  const found = cheapestOffer({ ...need, instances: doubledTypes(tried, need.instances) });
   if (found === null) return null;
   const latencyOf = ({ busiest }: Appraisal) => busiest.latency.all?.mean ?? 0;
   const offers = offersFor(need, findInstance(found.offer.instance ?? ''), true);
@@ -169,15 +196,14 @@ function ampleOffer(tried: Priced): Priced | null {
   return priced(quickest);
 }
 
-function doubledNeed({ need, machine }: Priced): Need {
-  const instances = need.instances.filter(
-    (each) =>
-      each &&
+function doubledTypes({ machine }: Priced, types: Need['instances']): Instance[] {
+  return types.filter(
+    (each): each is Instance =>
+      each !== null &&
       !each.cpuCredits &&
       each.vcpus >= 2 * machine.cores &&
       each.memoryBytes >= 2 * machine.memoryBytes,
   );
-  return { ...need, instances };
 }
 
 /** Whether an offer's disk would end a burst of writes clearly sooner than the one that stalled. */

@@ -20,6 +20,7 @@ import { overloadOf } from '../../review/verdict.ts';
 import { cyclesIn } from '../../review/write-back.ts';
 import type { Sample } from '../../simulator.ts';
 import { type Judgement, judge, missedOf, undecidedOf } from '../../verdicts/judge.ts';
+import { unsustained } from '../../verdicts/overload.ts';
 import type { Basis } from '../basis/basis.ts';
 import { appraise, type Priced, priced } from './appraisal.ts';
 import { cheapestOffer } from './choose.ts';
@@ -43,7 +44,7 @@ export interface Trial extends ReviewedOffer {
   readonly overload: string | null;
   /** The stated checks that it has missed, and the crashes of its servers. */
   readonly missed: readonly Judgement[];
-  /** Whether only its runs from a steady start have missed a check. */
+  /** Whether its windows pass, but a run from a steady start misses a check or falls behind. */
   readonly isStalled: boolean;
   /** Whether a stated check is undecided. */
   readonly isOpen: boolean;
@@ -68,14 +69,18 @@ export function trialOf(offer: ReviewedOffer, basis: Basis): Trial {
   const assumed = basis.isMachineNamed ? [] : [...atPeaks, ...jobs.unmet].filter(isDefault);
   // A run leaves out the idle connections, so it cannot show that they are rejected.
   const rejection = basis.connections && expected.shortfall?.kind === 'connections';
-  const overload =
-    (rejection ? expected.shortfall.text : overloadOf(review, expected.need.margin)) ??
+  const overloadIn = (found: Review) =>
+    (rejection ? expected.shortfall.text : overloadOf(found, expected.need.margin)) ??
     describeMiss(missedOf([...review.implied, ...assumed]));
+  const overload = overloadIn(review);
 
   const stated = statedChecks(basis).map((check) => judgeLoad(requirementOf(check), runs));
   const cycles = cyclesIn(runs);
-  const isStalled =
-    overload === null && atPeaks.every(isDefault) && !missedIn(cycles).every(isDefault);
+  const passes = (samples: readonly Sample[]) =>
+    missedIn(samples).every(isDefault) && samples.every((each) => unsustained(each) === null);
+  // The review's own overload may be that of a cycle.
+  const windowsPass = passes(windows) && overloadIn({ ...review, overload: null }) === null;
+  const isStalled = windowsPass && !passes([...windows, ...cycles]);
   const found = appraise(correctedNeed(expected, windows, atPeaks.length > 0), expected.offer);
   const events = eventsBehind(isStalled ? cycles : windows);
   const trial: Trial = {
