@@ -62,21 +62,19 @@ export async function withEveryJob(
 }
 
 /**
- * Runs the whole scenario at each time that has jobs. `windows` has a run of each peak, and `place`
- * gives a scenario their topology. Throws `CannotStudy`.
+ * Runs the whole scenario at each time that has jobs. `windows` has a run of each peak.
+ * Throws `CannotStudy`.
  */
 export async function runEveryJob(
   { clocks, open }: Omit<EveryJob, 'baseline'>,
   simulator: Simulator,
   seed: number,
   windows: readonly Sample[],
-  place: (run: Run) => Promise<Run> = async (run) => run,
 ): Promise<JobsOutcome> {
   const outcomes: JobsOutcome[] = [];
   for (const { run, load, peaks } of clocks) {
     const own = peaks.flatMap((i) => windows[i] ?? []);
-    if (load !== null)
-      outcomes.push(await runWithJobs(simulator, await place(run), load, seed, own));
+    if (load !== null) outcomes.push(await runWithJobs(simulator, run, load, seed, own));
   }
   const unmet = outcomes.flatMap((each) => each.unmet);
   const ordered = [...missedOf(unmet), ...unmet, ...open];

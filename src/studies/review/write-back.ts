@@ -8,15 +8,12 @@ import type { Arrangement, Experiment } from '../experiments/experiment.ts';
 import { longerWarmup } from '../shortcuts/window.ts';
 import type { Sample, Simulator } from '../simulator.ts';
 
-/**
- * Repeats from a steady start each window that `isWanted`; by default, each that leaves a limit
- * open. Throws `CannotStudy`.
- */
+/** Repeats from a steady start each window that `isWanted`. Throws `CannotStudy`. */
 export async function cyclesAfter(
   windows: readonly Sample[],
   simulator: Simulator,
   seed: number,
-  isWanted: (window: Sample) => boolean = lacksWriteBack,
+  isWanted: (window: Sample) => boolean,
   stop?: Experiment['stop'],
 ): Promise<Sample[]> {
   const experiments: Experiment[] = [];
