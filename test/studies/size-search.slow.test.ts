@@ -261,6 +261,16 @@ describe('confirmation', () => {
     expect(textOf(sizing)).toContain('latency.p99 < 5ms is within the noise');
   });
 
+  test('warns of a pass within the noise if there is no other candidate', async () => {
+    const factor = (run, seed) => (isSmallest(run) ? [2.4, 2.3, 2.6][seed - 1] : 1);
+    const size = '{instances: [m7g.medium], disks: [gp3]}';
+    const sizing = await search({ slo: 'latency.p99 < 5ms', size }, { demands, factor });
+    expect(sizing.winner.choice.instance).toBe('m7g.medium');
+    expect(sizing.codedWarnings).toContainEqual(
+      expect.objectContaining({ code: 'within-noise', check: 'latency.p99 < 5ms' }),
+    );
+  });
+
   test('is reported as a steady state only after a whole cycle', async () => {
     const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands });
     const textWith = (cycleShare) => {

@@ -1,4 +1,4 @@
-/** Checks the state after a lost host against a real failover of the saved design. */
+/** Checks the state after a lost host or replica against a real failure of the saved design. */
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
@@ -52,12 +52,19 @@ test('commits are expected to wait for the most distant standby, also before a l
   expect(replica.afterwards.p99).toBeGreaterThan(0.02);
 });
 
-test.each(sampleOf(GRID, 6))(
-  '%s with zones %s apart loses a host',
+const CASES = [
+  ...sampleOf(GRID, 6).map((each) => [...each, 'host']),
+  ['aurora+replica', '3ms', 'replica'],
+];
+
+test.each(CASES)(
+  '%s with zones %s apart loses a %s',
   { timeout: 120_000 },
-  async (name, rtt) => {
-    const { host: estimated } = await compare(name, rtt, true);
-    const { asked, design, host: row } = await compare(name, rtt, false);
+  async (name, rtt, loss) => {
+    const rowOf = ({ figures }) => figures.review.find((each) => each.loss === loss);
+    const estimated = rowOf((await compare(name, rtt, true)).design);
+    const { asked, design, host } = await compare(name, rtt, false);
+    const row = rowOf(design);
 
     // The first 40 s of load warm the caches of the new primary.
     const { variants: _, ...values } = design.scenario;
@@ -71,7 +78,9 @@ test.each(sampleOf(GRID, 6))(
     const { result } = await conductOne(builtInSimulator, { run: saved, changes, seed: 2 });
     const p99 = result.metrics['latency.p99'];
 
-    expect(row.afterwards.basis).toBe('simulated');
+    // Only the slowest state is run, which is that after the failover.
+    expect(host.afterwards.basis).toBe('simulated');
+    expect(row.afterwards.basis).not.toBe('unchanged');
     expect([estimated.carriesPeak, row.carriesPeak]).toEqual([p99 < LIMIT, p99 < LIMIT]);
     expect(Math.abs(row.afterwards.p99 / p99 - 1)).toBeLessThan(0.25);
   },
