@@ -5,8 +5,8 @@ import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreeme
 import { parseDesign } from '../../src/components/wiring/catalog.ts';
 import { candidatesOf, USAGE } from '../../src/studies/choose/candidate.ts';
 import { suitableTypes } from '../../src/studies/choose/common/suitability.ts';
-import { choiceAsWritten } from '../../src/studies/choose/current.ts';
 import { byCost } from '../../src/studies/choose/costs.ts';
+import { choiceAsWritten } from '../../src/studies/choose/current.ts';
 import { Reviews } from '../../src/studies/choose/reviews.ts';
 import { builtInBasis } from '../../src/studies/designs/basis/built-in.ts';
 import { needOf, orderOf, priced } from '../../src/studies/designs/choice/appraisal.ts';
@@ -58,9 +58,7 @@ test.each(QUESTIONS)('%s for %j', async (name, drawn) => {
   const unitPrices = (items) =>
     Object.fromEntries(items.map((each) => [each.priceKey, each.unitPrice]));
   // A run has no item for usage within a free allowance.
-  expect(unitPrices(offers[0].bill.items)).toMatchObject(
-    unitPrices(plan.peaks[0].result.bill),
-  );
+  expect(unitPrices(offers[0].bill.items)).toMatchObject(unitPrices(plan.peaks[0].result.bill));
 
   // Each verdict is a failure, or a pass with some cents of noise in the usage of its run.
   const verdicts = fc.array(fc.option(fc.nat(5), { freq: 3 }), { minLength: 6, maxLength: 6 });
