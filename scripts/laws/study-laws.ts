@@ -1,6 +1,8 @@
 /** Laws that hold a study's verdict to the full run in both directions. */
+
 import { findCapacity, simulate } from '../../src/index.ts';
 import { meetsSloToday } from '../../src/report/capacity/wording.ts';
+import { START_STEADY } from '../../src/run/judge/reason.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { review } from '../../src/studies/review/review.ts';
 import { verdictOf } from '../../src/studies/review/verdict.ts';
@@ -26,7 +28,7 @@ const passesClearly = ({ holds, left, right }) => holds && left < right / 2;
  */
 export async function falsePass(loaded, changes = {}): Promise<string[]> {
   const first = await checkIn(loaded, changes);
-  const isTooShort = first.undecided && first.reason.includes('set `start.steady`');
+  const isTooShort = first.undecided && first.reason.includes(START_STEADY);
   const used = isTooShort ? { ...changes, 'start.steady': true } : changes;
   const { holds, left } = isTooShort ? await checkIn(loaded, used) : first;
   return holds ? [] : [`the study passes, but the run has ${left} with ${JSON.stringify(used)}`];

@@ -69,6 +69,14 @@ test('--utilization sets the margin of the warning', async () => {
   expect([found.status, found.codes.includes('thin-margin')]).toEqual(['meets', true]);
 });
 
+test.each([
+  [70, ['size.max_utilization=50%'], 'misses'],
+  [92, [], 'overloaded'],
+])('--utilization does not pass a file at %i percent with %j', async (percent, set, status) => {
+  const words = ['--as-written', '--no-availability', '--designs', 'single', '--utilization'];
+  expect((await review([await rate(percent), ...set], [...words, '95%'])).status).toBe(status);
+});
+
 test('clients without a rate that fill the CPU are told to state one', async () => {
   const { status, reason } = await review(['workload.clients.app={count: 4, run: read}']);
   expect([status, reason]).toEqual(['overloaded', expect.stringContaining('`rate`')]);

@@ -12,6 +12,9 @@ import {
   undecidedBecause,
 } from '../../measure/unfinished/entry.ts';
 
+/** The remedy for a run that ends before the write-back of dirty pages. */
+export const START_STEADY = 'set `start.steady` to true';
+
 /** The samples of a metric, as a plural noun, and what became of them if that is known. */
 export interface Tally {
   readonly of: string;
@@ -107,7 +110,7 @@ export function describeReason(
         (reason.isSteadyIgnored
           ? 'lengthen `duration`, since `start.steady` needs a steady primary ' +
             'that writes from the start'
-          : 'set `start.steady` to true')
+          : START_STEADY)
       );
     case 'unnoticed-outage':
       return reason.operation === 'read'

@@ -11,6 +11,7 @@ import { matchField } from '../../run/match-warnings.ts';
 import { valueOfKey } from '../../scenario/assumptions/stored.ts';
 import { listed } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { CPU_LIMIT } from '../estimate/server.ts';
 import { deriveOrThrow } from '../experiments/executor.ts';
 import { secondsOf } from '../failover/range.ts';
 import { regionsOf } from '../failover/region-loss.ts';
@@ -80,7 +81,10 @@ export async function reviewAsWritten(
   // `--utilization` sizes machines, so for given ones it only sets the threshold of a warning.
   const section = sizeSectionOf(values);
   const isStated = section?.max_utilization !== undefined;
-  const margin = { ...marginFor(section, USUAL_CPU_TARGET, options.utilization), isStated };
+  const { utilization } = options;
+  const ofWarning = isStated ? undefined : utilization && Math.min(utilization, CPU_LIMIT);
+  const cpu = kind === 'design' ? utilization : ofWarning;
+  const margin = { ...marginFor(section, USUAL_CPU_TARGET, cpu), isStated };
   const asked = { depth, seed, recovery: availability, margin, onRecovery };
   const calm = await deriveOrThrow(simulator, run, scenario.faults[0] ? withoutFaults(run) : {});
   const { runs: earlier, defaultLimit = null } = confirmed ?? {};

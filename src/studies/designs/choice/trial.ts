@@ -79,7 +79,9 @@ export function trialOf(offer: ReviewedOffer, basis: Basis): Trial {
   const passes = (samples: readonly Sample[]) =>
     missedIn(samples).every(isDefault) && samples.every((each) => unsustained(each) === null);
   // The review's own overload may be that of a cycle.
-  const windowsPass = passes(windows) && overloadIn({ ...review, overload: null }) === null;
+  const isOfCycle = cycles.some((each) => unsustained(each) !== null);
+  const windowsPass =
+    passes(windows) && overloadIn(isOfCycle ? { ...review, overload: null } : review) === null;
   const isStalled = windowsPass && !passes([...windows, ...cycles]);
   const found = appraise(correctedNeed(expected, windows, atPeaks.length > 0), expected.offer);
   const events = eventsBehind(isStalled ? cycles : windows);

@@ -118,15 +118,18 @@ export async function runWorstSurvivors(
   const judged = judgeIn(atPeaks);
   // A loss does not end the stalls that the healthy topology has shown.
   const samples = [...atPeaks, ...cyclesIn(load)];
+  const ownRuns = [...atPeaks];
   const findMiss = () =>
     describeMiss(missedOf([...judged, ...judgeIn(samples)])) ??
-    unsustained(ofSurvivors(sample, after.topology));
+    ownRuns.flatMap((each) => unsustained(ofSurvivors(each, after.topology)) ?? [])[0] ??
+    null;
 
   if (findMiss() === null && stated.length > 0 && lacksWriteBack(sample)) {
     const steady = await prepare(simulator, await steadyRepeatOf(window, simulator));
     const cycle = steady.ok ? await runAfterLoss(steady.run) : null;
     if (cycle === null) return null;
     samples.push(cycle);
+    if (!cycle.isStopped) ownRuns.push(cycle);
   }
 
   const miss = findMiss();
