@@ -47,7 +47,8 @@ export async function standardFailure(
   const host = primaryHostFailure(testbed.loaded, testbed.failures);
   const first = standardInjection(testbed);
   let seen = (await inject([first], simulator))[0]!;
-  if (worstState(seen) === 'down')
+  // The return of the host can hold up clients again, as when pg_rewind fills the primary's link.
+  if (worstState(seen) === 'down' || unfinishedOf(seen).some(({ kind }) => kind === 'requests'))
     seen = (await inject([{ ...first, after: TCP_HOLD }], simulator))[0]!;
   const canLose = await canLoseCommits(firstInjection(testbed, host), [seen], simulator);
   const row = simulatedRow({
@@ -102,7 +103,9 @@ function unfinishedOf({ sample, injection }: Observation): Unfinished[] {
   const groups = [...injection.testbed.loaded.scenario.workload.clients.keys()];
   const loads = groups.map((name) => loadName(name, injection));
   return (sample.result.unfinished ?? []).filter(
-    ({ kind, subject }) => kind === 'commits' || (kind === 'outage' && !loads.includes(subject)),
+    ({ kind, subject }) =>
+      kind === 'commits' ||
+      ((kind === 'outage' || kind === 'requests') && !loads.includes(subject)),
   );
 }
 

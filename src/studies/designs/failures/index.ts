@@ -26,7 +26,8 @@ import { judgeByFailures } from './verdicts.ts';
 export type { DesignFailures, FailureLoad } from './types.ts';
 
 interface Confirmation {
-  readonly variant: Values;
+  /** The standard failure, unless the evidence has a run of it. */
+  readonly variant?: Values;
   readonly evidence: FailureEvidence;
   /** Absent if nothing was simulated. */
   readonly testbed?: Testbed;
@@ -70,7 +71,8 @@ export async function confirmedFailures(
     if (needsRun) evidence = { ...evidence, faulted: await standardFailure(testbed, simulator) };
     if (needsDrill) evidence = { ...evidence, drilled: await fullDrill(testbed, simulator) };
   }
-  return { ...answerOf(evidence, requirements), isExact: true, variant: known.variant };
+  const variant = evidence.faulted ? copyOf(evidence.faulted.run) : known.variant;
+  return { ...answerOf(evidence, requirements), isExact: true, ...(variant && { variant }) };
 }
 
 /** Confirms the failures without a run. Returns null if the shipped profile does not apply. */
@@ -110,7 +112,7 @@ async function fromRuns(
     { run, failures, conditions: testbed, unprobed },
     question,
   );
-  return { evidence: { ...evidence, faulted: standard }, variant: copyOf(standard.run), testbed };
+  return { evidence: { ...evidence, faulted: standard }, testbed };
 }
 
 /** Prepares the runs. A built-in workload keeps its estimated load, so that designs stay alike. */
