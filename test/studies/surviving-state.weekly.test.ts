@@ -55,6 +55,7 @@ test('commits are expected to wait for the most distant standby, also before a l
 const CASES = [
   ...sampleOf(GRID, 6).map((each) => [...each, 'host']),
   ['aurora+replica', '3ms', 'replica'],
+  ['rds-multi-az+replica', '3ms', 'replica'],
 ];
 
 test.each(CASES)(

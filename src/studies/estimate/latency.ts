@@ -11,6 +11,8 @@ import { routeFor, shareOn } from './topology.ts';
 export interface LatencyEstimate {
   readonly mean: number;
   readonly p99: number;
+  /** The mean on the most distant of the servers that share one kind; its tail begins there. */
+  readonly distantMean?: number;
 }
 
 export const ENDLESS: LatencyEstimate = { mean: Infinity, p99: Infinity };
@@ -30,6 +32,7 @@ export function latencyOf(
   const isFronted = topology.members.some(({ isCoordinator }) => isCoordinator);
   let steady = pauseSeconds + relays * roundTrips * roundTripSeconds(scenario, zone, zone);
   let [waits, variance] = [0, 0];
+  let [meanTravel, longestTravel] = [0, 0];
   for (const server of servers) {
     const { member, cpu, wal, readSeconds } = server;
     const share = shareOn(topology, member, transaction);
@@ -43,14 +46,20 @@ export function latencyOf(
     const ifQueued = onCpu / cores / (1 - cpu.capacityShare);
     const committing = member.isCoordinator ? 0 : commits * wal.commitSeconds;
     const sending = (8 * transaction.networkBytes) / networkBurstBitsPerSecond;
-    steady += share * (trips * roundTripSeconds(scenario, zone, member.zone) + onCpu + sending);
+    const travel = trips * roundTripSeconds(scenario, zone, member.zone);
+    steady += share * (travel + onCpu + sending);
+    meanTravel += share * travel;
+    longestTravel = Math.max(longestTravel, travel);
     waits += share * (cpu.waitChance * ifQueued + served.readRequests * readSeconds + committing);
     const queueTail = ifQueued * ln(Math.max(1, 100 * cpu.waitChance));
     const readTail = NORMAL_P99 * readSeconds * Math.sqrt(2 * served.readRequests);
     variance += share * (queueTail * queueTail + readTail * readTail + committing * committing);
   }
-  const p99 = tailRatio * steady + waits + Math.sqrt(variance);
-  return { mean: steady + waits, p99: correction.latency * p99 };
+  // Without a coordinator, a transaction makes all its round trips to one server.
+  const detour = isFronted ? 0 : Math.max(0, longestTravel - meanTravel);
+  const mean = steady + waits;
+  const p99 = tailRatio * steady + detour + waits + Math.sqrt(variance);
+  return { mean, p99: correction.latency * p99, distantMean: mean + detour };
 }
 
 /** Returns the latency of a mix of kinds; null if the mix is empty. */
@@ -61,10 +70,10 @@ export function mixedLatency(
   const total = sumOf(running, ([perSecond]) => perSecond);
   if (total === 0) return null;
   // A kind reaches the mix's percentile the earlier in its own tail, the rarer it is.
-  const tails = running.map(([perSecond, { mean, p99 }]) => {
+  const tails = running.map(([perSecond, { mean, p99, distantMean = mean }]) => {
     const depth = ln((100 * perSecond) / total) / ln(100);
     if (!Number.isFinite(p99)) return p99;
-    return depth < 0 ? 0 : mean + depth * (p99 - mean);
+    return depth < 0 ? 0 : distantMean + depth * (p99 - distantMean);
   });
   const mean = sumOf(running, ([perSecond, each]) => perSecond * each.mean) / total;
   return { mean, p99: Math.max(...tails) };

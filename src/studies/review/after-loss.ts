@@ -130,14 +130,15 @@ export function withSurvivors(
     judgeState(need, exact ? leftBy(exact, situation) : situationAfter(row, situation), situation),
   );
   const saturation = worstOf(states.flatMap((each) => each.saturation ?? []));
-  // The estimate knows no stalls, and a loss cures nothing that the healthy run has shown.
+  // The estimate knows no stalls, and a loss cures none that the healthy run has shown.
   const healthy = simulated.find(({ basis }) => basis === 'unchanged');
   const ran = simulated.find(({ key }) => states.some((each) => each.key === key));
   const unrun = ran ? states.filter((_, i) => i !== (ran.peak ?? i)) : states;
   const p99 = Math.max(...unrun.map((each) => each.p99));
+  const saved = Math.min(...states.map((each, i) => latencySaved(peaks[i]!, each.found)));
   const expected = {
     miss: worstOf(unrun.flatMap(({ slowness }) => slowness ?? []))?.text ?? null,
-    p99: Number.isFinite(p99) ? Math.max(p99, healthy?.p99 ?? 0) : null,
+    p99: Number.isFinite(p99) ? Math.max(p99, (healthy?.p99 ?? 0) - saved) : null,
   };
 
   // A pass at one peak does not overrule the estimate of another.
@@ -163,6 +164,13 @@ export function withSurvivors(
       lacks: lostProtections(exact ?? row, peaks[0]!.situation),
     },
   };
+}
+
+/** Returns the seconds by which a loss shortens the p99, as that of a distant replica does. */
+function latencySaved(healthy: Estimate, after: Estimate): number {
+  const saved = (healthy.latency.all?.p99 ?? 0) - (after.latency.all?.p99 ?? 0);
+  // The correction may stand for a stall, which shorter paths do not shorten.
+  return saved > 0 && Number.isFinite(saved) ? saved / healthy.situation.correction.latency : 0;
 }
 
 /** Fails a requirement to survive, if what one of its losses leaves cannot carry the peak. */

@@ -42,8 +42,12 @@ test.each([
 ])('reads through %s %s take as long as in a run', async (connect, more) => {
   const { run, found } = estimateAndRun(scenarioWith(connect, more));
   const [{ result }] = await samplesOf(localSimulator(), [run], 1);
-  for (const name of ['clients.near.latency.mean', 'clients.far.latency.mean'])
-    expectNear(estimatedLatencies(found).get(name), result.metrics[name], 0.2);
+  for (const name of ['near.latency.mean', 'far.latency.mean', 'far.latency.p99'])
+    expectNear(
+      estimatedLatencies(found).get(`clients.${name}`),
+      result.metrics[`clients.${name}`],
+      0.2,
+    );
 });
 
 test('a limit on one group is judged by that group’s latency', () => {
