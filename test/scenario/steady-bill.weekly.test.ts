@@ -5,11 +5,11 @@ import { simulate } from '../../src/run/simulate.ts';
 
 const SECONDS_PER_MONTH = 730 * 3600;
 
-function run(key, timing) {
+function run(key, timing, settings = '') {
   const loaded = loadScenario(`
 ${timing}
 network: {zones: {a: us-east-1, b: us-east-1}}
-postgresql: {checkpoint_timeout: 30s, autovacuum: off, shared_buffers: 1GB}
+postgresql: {checkpoint_timeout: 30s, autovacuum: off, shared_buffers: 1GB${settings}}
 servers: {pg1: {zone: a}, pg2: {zone: b, standby_of: pg1}}
 workload:
   pgbench: {scale: 10, fillfactor: 80}
@@ -62,4 +62,13 @@ describe.each([
       expect.soft(error(short), timing).toBeLessThan(0.15);
     }
   });
+});
+
+test('the padding of archive_timeout is billed as a long run sends it, whatever the run', () => {
+  const padded = (timing) => run('random(1, 30000)', timing, ', archive_timeout: 10s');
+  const { sent } = padded('duration: 125s\nwarmup: 5s');
+  for (const seconds of [8, 10, 12, 19, 215]) {
+    const { billed } = padded(`duration: ${seconds}s\nwarmup: 1s`);
+    expect.soft(Math.abs(billed / sent - 1), `${seconds} s`).toBeLessThan(0.05);
+  }
 });

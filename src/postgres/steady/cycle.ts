@@ -8,6 +8,8 @@ import type { WriteLoad } from './write-load.ts';
 /** The part of a load that determines its WAL. */
 type WalLoad = Pick<WriteLoad, 'files' | 'recordByteRate' | 'imageBytes'>;
 
+type ArchiveSettings = Readonly<Record<'archive_timeout' | 'wal_segment_size', number>>;
+
 /** Returns the WAL bytes written in the first `seconds` of a cycle. */
 export function walBytesAfter(load: WalLoad, seconds: number): number {
   return load.recordByteRate * seconds + load.imageBytes * distinctPages(load, seconds);
@@ -19,6 +21,12 @@ export function cycleSeconds(load: WalLoad, settings: PacingSettings): number {
   const timeout = toSeconds(settings.checkpoint_timeout);
   if (walBytesAfter(load, timeout) < allowed) return timeout;
   return firstTime(timeout, (seconds) => walBytesAfter(load, seconds) >= allowed);
+}
+
+/** Returns the bytes per second that standbys get at least: a segment for each archive_timeout. */
+export function leastStreamRate(settings: ArchiveSettings): number {
+  const { archive_timeout: timeout, wal_segment_size: bytes } = settings;
+  return timeout > 0 ? bytes / toSeconds(timeout) : 0;
 }
 
 /** Returns how many seconds into a cycle the `span` begins that logs images at the mean rate. */

@@ -1,8 +1,9 @@
 /**
- * Estimates the WAL that a cluster writes in the steady state, from a run of any length. Only the
- * full-page images differ: a page needs one per checkpoint cycle, so a part of a cycle can have far
- * more or fewer than the mean. A run that consists mostly of whole cycles shows that mean. For a
- * shorter one it follows from how often each page changes.
+ * Estimates the WAL that a cluster writes in the steady state, from a run of any length. A page
+ * needs one full-page image per checkpoint cycle, so a part of a cycle can have far more or fewer
+ * than the mean. A run that consists mostly of whole cycles shows that mean. For a shorter one it
+ * follows from how often each page changes. Likewise, a short run may or may not include the
+ * padding of a segment that archive_timeout closes.
  */
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/index.ts';
@@ -10,17 +11,20 @@ import type { Table } from '../heap/relation.ts';
 import type { Server } from '../server.ts';
 import { compressionOf } from '../wal/compression.ts';
 import type { WalRecord } from '../wal/wal-record.ts';
-import { cycleSeconds, walBytesAfter } from './cycle.ts';
+import { cycleSeconds, leastStreamRate, walBytesAfter } from './cycle.ts';
 import { PageChanges } from './page-changes.ts';
 
 /** Changes are counted until there are this many, or this many different pages. */
 const ENOUGH_CHANGES = 500_000;
 const ENOUGH_PAGES = 50_000;
+/** A run of this many archive timeouts shows the mean padding. */
+const ENOUGH_TIMEOUTS = 20;
 
-/** WAL bytes so far, apart from full-page images and in them. */
+/** WAL bytes so far: in records without their full-page images, in those, and in padding. */
 interface Written {
   readonly records: number;
   readonly images: number;
+  readonly padding: number;
 }
 
 /** Bytes per second, without the padding of segments that were closed early. */
@@ -29,12 +33,20 @@ export interface WalRates {
   readonly images: number;
 }
 
+interface Steady {
+  readonly rates: WalRates;
+  /** The steady WAL with its padding, divided by the WAL that was written. */
+  readonly ratio: number;
+}
+
+const IDLE: Steady = { rates: { all: 0, images: 0 }, ratio: 1 };
+
 const OBSERVERS = new WeakMap<Server, SteadyWal>();
 
 /** Observes one cluster. */
 export class SteadyWal {
   readonly servers: readonly Server[];
-  private latest: { readonly since: Nanoseconds; readonly ratio: () => number } | null = null;
+  private latest: { readonly since: Nanoseconds; readonly steady: () => Steady } | null = null;
 
   private constructor(servers: readonly Server[]) {
     this.servers = servers;
@@ -47,58 +59,51 @@ export class SteadyWal {
     return OBSERVERS.get(first)!;
   }
 
-  /** Like `start`, but the function returns the steady rates. */
+  /** Starts observing. The function returns the steady rates. */
   startRates(): () => WalRates {
-    const { sim } = this.servers[0]!.storage;
-    const since = sim.now;
-    const counter = (name: 'bytes' | 'imageBytes' | 'paddingBytes') => {
-      const total = () => this.servers.reduce((sum, { wal }) => sum + wal[name], 0);
-      const before = total();
-      return () => (sim.now > since ? (total() - before) / toSeconds(sim.now - since) : 0);
-    };
-    const [bytes, images, padding] = [
-      counter('bytes'),
-      counter('imageBytes'),
-      counter('paddingBytes'),
-    ];
-    const ratio = this.start();
-    return () => {
-      const added = bytes() * (ratio() - 1);
-      return { all: bytes() + added - padding(), images: Math.max(0, images() + added) };
-    };
+    const observed = this.observe();
+    return () => observed().rates;
   }
 
-  /**
-   * Starts observing, and ends an observation that began earlier. The function returns the steady
-   * WAL divided by the WAL written since.
-   */
+  /** Starts observing. The function returns the steady stream divided by the WAL written since. */
   start(): () => number {
+    const observed = this.observe();
+    return () => observed().ratio;
+  }
+
+  /** Ends an observation that began earlier. */
+  private observe(): () => Steady {
     const { sim } = this.servers[0]!.storage;
     const since = sim.now;
-    if (this.latest?.since === since) return this.latest.ratio;
-    const ratioAfter = watch(this.servers);
-    let known = { at: since, ratio: 1 };
-    const ratio = () => {
+    if (this.latest?.since === since) return this.latest.steady;
+    const steadyAfter = watch(this.servers);
+    let known = { at: since, steady: IDLE };
+    const steady = () => {
       if (known.at !== sim.now)
-        known = { at: sim.now, ratio: ratioAfter(toSeconds(sim.now - since)) };
-      return known.ratio;
+        known = { at: sim.now, steady: steadyAfter(toSeconds(sim.now - since)) };
+      return known.steady;
     };
-    this.latest = { since, ratio };
-    return ratio;
+    this.latest = { since, steady };
+    return steady;
   }
 }
 
-function watch(cluster: readonly Server[]): (seconds: number) => number {
+function watch(cluster: readonly Server[]): (seconds: number) => Steady {
   const watches = cluster.map((server) => new ImageWatch(server));
   return (seconds) => {
     const all = watches.map((each) => each.written());
-    const records = all.reduce((sum, each) => sum + each.records, 0);
-    const images = all.reduce((sum, each) => sum + each.images, 0);
-    if (records === 0) return 1;
+    const total = (part: keyof Written) => all.reduce((sum, each) => sum + each[part], 0);
+    const records = total('records');
+    if (records === 0) return IDLE;
     // After a failover, the server that wrote most stands for the cluster.
     const most = Math.max(...all.map((each) => each.records));
     const main = watches[all.findIndex((each) => each.records === most)]!;
-    return (records * (1 + main.imagesPerRecordByte(records / seconds))) / (records + images);
+    const images = records * main.imagesPerRecordByte(records / seconds);
+    const streamed = main.withPadding(records + images, total('padding'), seconds);
+    return {
+      rates: { all: (records + images) / seconds, images: Math.max(0, images) / seconds },
+      ratio: streamed / (records + total('images') + total('padding')),
+    };
   };
 }
 
@@ -106,6 +111,7 @@ class ImageWatch {
   private readonly server: Server;
   private readonly changes: PageChanges;
   private readonly before: Written;
+  private readonly importantLsn: number;
   private redoLsn: number;
   /** The totals when the first and the last checkpoint began. */
   private first: Written | null = null;
@@ -117,6 +123,7 @@ class ImageWatch {
     this.server = server;
     this.changes = new PageChanges(server.storage);
     this.before = totalsOf(server);
+    this.importantLsn = server.wal.lastImportantLsn;
     this.redoLsn = server.wal.redoLsn;
     server.storage.onChange = (table, record) => this.add(table, record);
   }
@@ -145,6 +152,14 @@ class ImageWatch {
     return (this.changes.pagesWithin(cycle / seconds) * load.imageBytes) / recordBytes;
   }
 
+  /** Adds the steady padding to the `bytes` of an interval, in which `padding` was written. */
+  withPadding(bytes: number, padding: number, seconds: number): number {
+    const { wal, settings } = this.server;
+    if (seconds >= ENOUGH_TIMEOUTS * toSeconds(settings.archive_timeout)) return bytes + padding;
+    const isActive = wal.lastImportantLsn > this.importantLsn;
+    return Math.max(bytes, isActive ? leastStreamRate(settings) * seconds : 0);
+  }
+
   private add(table: Table, record: WalRecord): void {
     const { server, changes } = this;
     if (server.wal.redoLsn !== this.redoLsn) {
@@ -159,9 +174,14 @@ class ImageWatch {
 }
 
 function totalsOf({ wal }: Server): Written {
-  return { records: wal.bytes - wal.imageBytes, images: wal.imageBytes };
+  const records = wal.bytes - wal.imageBytes - wal.paddingBytes;
+  return { records, images: wal.imageBytes, padding: wal.flushedPaddingBytes };
 }
 
 function difference(after: Written, before: Written): Written {
-  return { records: after.records - before.records, images: after.images - before.images };
+  return {
+    records: after.records - before.records,
+    images: after.images - before.images,
+    padding: after.padding - before.padding,
+  };
 }

@@ -230,6 +230,12 @@ export class Wal {
     this.unimportantTo = this.insertLsn;
   }
 
+  /** The part of `paddingBytes` that has been flushed, and so can be streamed. */
+  get flushedPaddingBytes(): number {
+    const from = Math.max(this.paddingLsn, this.flushed.value);
+    return this.paddingBytes - (this.paddingLsn > 0 ? Math.max(0, this.lastSwitchLsn - from) : 0);
+  }
+
   /** The end of the last important record (GetLastImportantRecPtr). */
   get lastImportantLsn(): Lsn {
     return this.insertLsn === this.unimportantTo ? this.unimportantFrom : this.insertLsn;

@@ -80,7 +80,7 @@ function routePrice(scenario: Scenario, from: Zone, to: Zone): Price {
 
 /**
  * Starts counting the GiB between the hosts that `covers` accepts. Streamed WAL counts with the
- * full-page images of the steady state.
+ * full-page images and the padding of the steady state.
  */
 function startCounting(
   network: Network,

@@ -10,6 +10,7 @@ import { GIB, MIB, PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Usage } from '../../measure/charges.ts';
 import { HOURS_PER_MONTH, itemOf } from '../../measure/metrics/cost.ts';
 import type { BillItem } from '../../measure/result.ts';
+import { leastStreamRate } from '../../postgres/steady/cycle.ts';
 import { hostCharges, proxyCharges } from '../../run/billing/hosts.ts';
 import { chargePaid } from '../../run/billing/tariff.ts';
 import { zonePairCharges } from '../../run/billing/traffic.ts';
@@ -137,7 +138,9 @@ function trafficBetween({ situation, sent, servers }: Estimate, one: Zone, other
     );
     const upstream = serverNamed(scenario, server.standbyOf ?? member.name);
     if (service || !crosses(upstream.zone, member.zone)) return ofClients;
-    const streamed = wal.bytes * (1 + HEADER_BYTES / SEGMENT_BYTES) + wal.flushes * BYTES_PER_FLUSH;
+    const { settings } = serverNamed(scenario, server.primary);
+    const padded = wal.bytes && Math.max(wal.bytes, leastStreamRate(settings));
+    const streamed = padded * (1 + HEADER_BYTES / SEGMENT_BYTES) + wal.flushes * BYTES_PER_FLUSH;
     return ofClients + streamed;
   });
 }

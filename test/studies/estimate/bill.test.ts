@@ -57,6 +57,13 @@ test('a standby in another zone pays for its WAL, its packets and the messages o
   expect(quantityOf(billFor(SHOP, PAIR, ['servers.pg2.zone=a']), 'zone_traffic')).toBe(0);
 });
 
+test('a standby pays for a whole segment at each archive_timeout', () => {
+  const [plain, padded] = [[], ['postgresql.archive_timeout=60s']].map((set) =>
+    quantityOf(billFor(SHOP, PAIR, set), 'zone_traffic'),
+  );
+  expectNear(padded - plain, ((2 ** 24 / 60 - 100_000) * (1500 / 1448) * MONTH) / GIB);
+});
+
 test("a service's replication within its region is free", () => {
   expect(quantityOf(billFor(SHOP, 'design: rds-multi-az', MANAGED), 'zone_traffic')).toBe(0);
 });
