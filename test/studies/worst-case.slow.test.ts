@@ -20,7 +20,7 @@ function drilled(run, ...only: string[]) {
   return drill(run, localSimulator(), { only, moments: 1, remedies: false });
 }
 
-function reviewed(run, options: object) {
+function reviewed(run, options: object = {}) {
   return reviewFile(run, localSimulator(), { name: 'file', kind: 'file', seed: 1, ...options });
 }
 
@@ -75,9 +75,9 @@ test('a synchronous pair in two rooms loses commits with its site', async () => 
       pg2: { zone: 'b', standby_of: 'pg1' },
       pg3: { zone: 'c', standby_of: 'pg1' },
     },
-    drill: { survive: { rpo: '0s' } },
+    drill: { survive: { loss: 'site', rpo: '0s' } },
   });
-  const { review } = await reviewed(run, { survivesSite: true });
+  const { review } = await reviewed(run);
   expect(review.checks[0]).toMatchObject({ holds: false, brokenBy: ['region:main'] });
 });
 

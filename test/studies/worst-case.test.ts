@@ -10,7 +10,7 @@ import {
 import { synchronousChoices } from '../../src/components/failures/synchronous-choices.ts';
 import { loadScenario } from '../../src/index.ts';
 import { isReviewed } from '../../src/studies/failover/review.ts';
-import { siteLossOf, siteWith } from '../../src/studies/review/sites.ts';
+import { siteWith } from '../../src/studies/review/sites.ts';
 import { copyOf } from '../../src/studies/values.ts';
 
 const network = {
@@ -97,12 +97,16 @@ describe('a site', () => {
   const hardware = { db: { cores: 4, memory: '16GB', price: 100 } };
 
   test('is a region of a file, and a zone of a cloud or of a design', () => {
+    const drill = { survive: { loss: 'site' } };
+    const servers = { pg1: { zone: 'a', hardware: 'db' } };
     const runs = [
-      cluster(['b']),
-      referenceRun('patroni'),
-      referenceRun('patroni+own', { hardware }),
+      loaded({ network, hardware, servers, drill }),
+      loaded({ network, hardware: { db: { instance: 'm7g.large' } }, servers, drill }),
+      referenceRun('patroni', { drill }),
+      loaded({ network: { zones: { a: 'east' } }, hardware, design: 'patroni+own', drill }),
     ];
-    expect(runs.map((run) => siteLossOf(run))).toEqual(['region', 'zone', 'zone']);
+    const losses = runs.map(({ scenario }) => scenario.drill.survive.loss);
+    expect(losses).toEqual(['region', 'zone', 'zone', 'zone']);
   });
 
   test('is lost only with all its zones', () => {

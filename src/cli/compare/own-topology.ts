@@ -40,7 +40,6 @@ export function reviewOwn(
     kind: variant === undefined ? 'file' : 'variant',
     seed: requestOf(search).seed,
     utilization: inputs.utilization,
-    survivesSite: inputs.survive === 'site',
     availability: availability !== false,
     onStep: search.announce,
   });

@@ -23,6 +23,7 @@ import {
   type FailureRate,
   type Range,
 } from './kinds.ts';
+import { siteLossOf } from './site-loss.ts';
 
 const rate = section('a failure rate', {
   per_year: optional(amount, 'how often it happens to each part in a year; default as assumed'),
@@ -50,7 +51,11 @@ export const SURVIVABLE = ['host', 'zone', 'region'] as const;
 export type Survivable = (typeof SURVIVABLE)[number];
 
 const survival = section('survive', {
-  loss: optional(word(...SURVIVABLE), 'the largest part that may be lost for good; default zone'),
+  loss: optional(
+    word(...SURVIVABLE, 'site'),
+    'the largest part that may be lost for good; default zone. A site is a region of your own, ' +
+      'or else a zone',
+  ),
   ...objectives('this failure or a smaller one'),
 });
 
@@ -128,7 +133,8 @@ export const drill: Component<typeof sections, { readonly drill: DrillSettings |
   sections,
   page: 'high-availability.md',
   arbitrary: { sections: (draw) => (draw.onceIn(20) ? { drill: { rto: '1min' } } : {}) },
-  resolve({ context }) {
+  resolve(resolving) {
+    const { context } = resolving;
     const given = context.file.drill;
     if (given === undefined) return { drill: null };
     const { rto = null, rpo = null, availability = null, accept = [], response = null } = given;
@@ -143,9 +149,10 @@ export const drill: Component<typeof sections, { readonly drill: DrillSettings |
       return [[kind, changed]];
     });
     const disaster = { rto: given.disaster?.rto ?? null, rpo: given.disaster?.rpo ?? null };
+    const loss = given.survive?.loss ?? 'zone';
     const survive = given.survive
       ? {
-          loss: given.survive.loss ?? 'zone',
+          loss: loss === 'site' ? siteLossOf(resolving) : loss,
           rto: given.survive.rto ?? null,
           rpo: given.survive.rpo ?? null,
         }

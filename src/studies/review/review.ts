@@ -34,7 +34,7 @@ export interface Runs extends LoadAndSurvivors {
   readonly drilled?: Drilled | undefined;
 }
 
-const SKIPPED = 'it needs runs of failures, which --no-availability skips';
+const SKIPPED = 'it needs runs of failures, which were left out; `pgherd drill` makes them';
 const NOT_WORKING = 'no failure was run, since no transaction completes even without one';
 
 /**

@@ -6,6 +6,7 @@ import { significant } from '../../../kernel/format.ts';
 import { isPoorMatch } from '../../../measure/match.ts';
 import { assumedFields } from '../../../run/assumptions.ts';
 import { matchField } from '../../../run/match-warnings.ts';
+import { valueOfKey } from '../../../scenario/assumptions/stored.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { USAGE } from '../../choose/candidate.ts';
 import type { HardwareEstimate } from '../../choose/choice.ts';
@@ -89,7 +90,12 @@ export async function examineDesigns(
   const names = listDesigns(options);
   const listed = names.map((name) => ({ name, parts: partsOf(name, isPooled, options.machine) }));
   onStep('estimating the designs', { until: ESTIMATED_SHARE, runs: 1 });
-  const moved = await deriveOrThrow(simulator, run, region ? movedTo(run, region) : {});
+  // Every design has its sites as zones, whatever they are in the file.
+  const isOfSite = valueOfKey(run.values, 'drill.survive.loss') === 'site';
+  const moved = await deriveOrThrow(simulator, run, {
+    ...(region && movedTo(run, region)),
+    ...(isOfSite && { 'drill.survive.loss': 'zone' }),
+  });
   const asked = { application, load, meanLoad, seed, server: options.today?.server, isBesideFile };
   const basis =
     application && hasShippedProfile(moved, application)

@@ -10,7 +10,6 @@ import { MIB } from '../../../hardware/sizes.ts';
 import { formatBytes, formatNumber, significant } from '../../../kernel/format.ts';
 import { writeRoughDuration, writeSize } from '../../../scenario/units.ts';
 import type { Run } from '../../../scenario/variants.ts';
-import { siteLossOf } from '../../review/sites.ts';
 import { type Application, applicationScenario, type Defaulted } from '../application.ts';
 import { refusalOf } from '../choice/entries.ts';
 import { type Growth, grownBytes, loadFactor, periodText, YEAR_DAYS } from '../growth.ts';
@@ -223,8 +222,7 @@ export function wishesOf(
 export function survivalKeys({ survive, rto, rpo, region, sites }: Inputs): Record<string, string> {
   // The usual default is the loss of a zone, which would take every server here.
   const hasOneZone = sites === 1 || isWithoutZones(region ?? '');
-  const stated = survive === 'site' ? siteLossOf() : survive;
-  const loss = stated ?? ((rto || rpo) && hasOneZone ? 'host' : undefined);
+  const loss = survive ?? ((rto || rpo) && hasOneZone ? 'host' : undefined);
   return { ...(loss && { loss }), ...(rto && { rto }), ...(rpo && { rpo }) };
 }
 

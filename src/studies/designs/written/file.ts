@@ -4,10 +4,8 @@ import type { Run } from '../../../scenario/variants.ts';
 import type { OpenHardwareOptions } from '../../choose/open/choose.ts';
 import { chooseOpenHardware } from '../../choose/open/choose.ts';
 import { openEntryOf } from '../../choose/open/entry.ts';
-import { deriveOrThrow } from '../../experiments/executor.ts';
 import type { Reviewed, WrittenOptions } from '../../review/as-written.ts';
 import { reviewAsWritten } from '../../review/as-written.ts';
-import { siteLossOf } from '../../review/sites.ts';
 import { CannotStudy, type Simulator } from '../../simulator.ts';
 
 const NOT_CHOSEN = 'choosing a machine takes many runs; leave out --estimate';
@@ -16,13 +14,11 @@ const NOT_CHOSEN = 'choosing a machine takes many runs; leave out --estimate';
 export async function reviewFile(
   given: Run,
   simulator: Simulator,
-  options: WrittenOptions & OpenHardwareOptions & { readonly survivesSite?: boolean },
+  options: WrittenOptions & OpenHardwareOptions,
 ): Promise<Reviewed> {
   if (options.depth === 'screen' && openEntryOf(given) !== null)
     throw new CannotStudy([given.locate({ path: ['size', 'hardware'], why: NOT_CHOSEN })]);
-  const site = options.survivesSite ? { 'drill.survive.loss': siteLossOf(given) } : {};
-  const asked = await deriveOrThrow(simulator, given, site);
-  const { run, choice } = await chooseOpenHardware(asked, simulator, options);
+  const { run, choice } = await chooseOpenHardware(given, simulator, options);
   const review = await reviewAsWritten(run, simulator, options);
   const figures = { ...review.figures, ...(choice && { openHardware: choice }) };
   return { run, review: { ...review, figures } };
