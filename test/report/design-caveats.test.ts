@@ -34,7 +34,11 @@ test('a light request that equals a typical one has no row', () => {
   const weights = Object.entries({ light: 1, typical: 1, heavy: 4 }).map(
     ([weight, cpuSeconds]) => ({ weight, cpuSeconds, machine: null }),
   );
-  expect(weightRows({ weights }).map(([name]) => name)).toEqual(['weight', 'typical', 'heavy']);
+  expect(weightRows({ weights, designs: [] }).map(([name]) => name)).toEqual([
+    'weight',
+    'typical',
+    'heavy',
+  ]);
 });
 
 test('today’s server is priced at the same data as the recommendation', () => {

@@ -4,6 +4,7 @@ import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreeme
 import { addOwnPrices } from '../../src/components/wiring/own-prices.ts';
 import { compareDesigns } from '../../src/index.ts';
 import { answerText } from '../../src/report/designs/answer.ts';
+import { renderComparisonHtml } from '../../src/report/designs/page.ts';
 import { questionText } from '../../src/report/designs/question.ts';
 import { reviewRows } from '../../src/report/designs/review.ts';
 import { yearNote } from '../../src/report/designs/table.ts';
@@ -93,4 +94,18 @@ test.each([
   { sites: '1', distance: '4km' },
 ])('refuses %o', (texts) => {
   expect(readInputs(texts, String).ok).toBe(false);
+});
+
+test('the cores of own machines are not called vCPUs', async () => {
+  const hardware = { db: { cores: 4, memory: '16GB', price: 100 } };
+  const options = { application, designs: ['single+own'], scaling: false, isEstimate: true };
+  const all = [
+    await compareDesigns(applicationRun(application, { hardware }), builtInSimulator, options),
+    await compareDesigns(applicationRun(application), builtInSimulator, options),
+    await compare({}),
+  ];
+  for (const comparison of all) {
+    const page = renderComparisonHtml(comparison, new Map(), { version: '0' });
+    expect(page.match(/.{0,40}vCPU/g)).toBeNull();
+  }
 });

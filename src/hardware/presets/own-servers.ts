@@ -64,3 +64,7 @@ export const OWN_SERVERS: readonly Instance[] = CORES.flatMap((cores) =>
     describeServer(cores, gib),
   ),
 ).sort((a, b) => a.hourlyPrice - b.hourlyPrice);
+
+export function isOwnServer({ name }: Pick<Instance, 'name'>): boolean {
+  return OWN_SERVERS.some((each) => each.name === name);
+}

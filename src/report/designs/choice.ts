@@ -43,12 +43,13 @@ export function withShownOptions(design: BuiltDesign, { today }: DesignCompariso
   return { ...design, options: design.options.filter(({ role }) => !today || role !== 'today') };
 }
 
-/** Returns the header and a row for each option. */
-export function optionRows(options: readonly MachineOption[]): Rows {
+/** Returns the header and a row for each option. The name of an own machine has its cores. */
+export function optionRows({ options, figures }: BuiltDesign): Rows {
+  const isRented = figures.cloud !== 'own';
   const rows = options.map((option) => [
     option.role,
     option.machine,
-    String(option.vcpus),
+    ...(isRented ? [String(option.vcpus)] : []),
     formatBytes(option.memoryBytes),
     formatPercent(option.cpu),
     option.p99 === null ? NO_FIGURE : milliseconds(option.p99),
@@ -58,7 +59,7 @@ export function optionRows(options: readonly MachineOption[]): Rows {
   ]);
   return [
     [
-      ...['size', 'machine', 'vCPUs', 'memory', 'CPU', 'p99 (ms)'],
+      ...['size', 'machine', ...(isRented ? ['vCPUs'] : []), 'memory', 'CPU', 'p99 (ms)'],
       ...['estimated limit', 'monthly cost', 'source'],
     ],
     ...rows,

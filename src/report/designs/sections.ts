@@ -83,7 +83,7 @@ ${shown.map((design) => html`<h3>${design.name}</h3>${optionsMarkup(design)}`)}`
 
 export function optionsMarkup(design: BuiltDesign): Markup | null {
   if (design.options.length === 0) return null;
-  return html`${aligned(optionRows(design.options))}<p>${withCodeSpans(choiceText(design))}</p>`;
+  return html`${aligned(optionRows(design))}<p>${withCodeSpans(choiceText(design))}</p>`;
 }
 
 export function scalingSection(comparison: DesignComparison): Markup | null {

@@ -87,12 +87,13 @@ function describeShrinking(
   const { vcpus, cpuUtilization, replicas, workers, sizes } = figures;
   if (vcpus >= today.vcpus || replicas > 0 || workers > 0 || sizes) return '';
   const speedup = (today.vcpus * cpu) / (vcpus * cpuUtilization);
+  const unit = figures.cloud === 'own' ? 'CPU' : 'vCPU';
   const rating =
     speedup > 1 + SAME_SPEED
-      ? `, if each vCPU does ${significant(speedup, 2)} times the work of today’s; test that first`
+      ? `, if each ${unit} does ${significant(speedup, 2)} times the work of today’s; test that first`
       : '';
   return (
-    ` Its ${counted(vcpus, 'vCPU')} will be ${formatPercent(cpuUtilization)} busy, against ` +
+    ` Its ${counted(vcpus, unit)} will be ${formatPercent(cpuUtilization)} busy, against ` +
     `${formatPercent(cpu)} of today’s ${today.vcpus}${rating}.`
   );
 }

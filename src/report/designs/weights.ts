@@ -35,7 +35,7 @@ export function weightSummary({ weights }: DesignComparison): string {
 }
 
 /** Returns the header and a row for each weight. */
-export function weightRows({ recommendation, weights }: DesignComparison): Rows {
+export function weightRows({ recommendation, weights, designs }: DesignComparison): Rows {
   const listAdded = ({ replicas, workers, hasPooler }: WeightHardware) => [
     ...(replicas > 0 ? [counted(replicas, 'replica')] : []),
     ...(workers > 0 ? [counted(workers, 'worker')] : []),
@@ -60,8 +60,11 @@ export function weightRows({ recommendation, weights }: DesignComparison): Rows 
     ];
   });
   const header = ['weight', 'CPU time', 'example', 'design', 'machine', 'vCPUs', 'monthly cost'];
-  const isShown = header.map(
-    (title) => (title !== 'example' || hasExamples) && (title !== 'design' || hasOthers),
-  );
+  // The name of an own machine has its cores.
+  const isOwn = (name?: string) =>
+    designs.some((each) => each.name === name && each.figures?.cloud === 'own');
+  const vCPUs = !weights.some(({ instead }) => isOwn((instead ?? recommendation)?.design));
+  const optional: Record<string, boolean> = { example: hasExamples, design: hasOthers, vCPUs };
+  const isShown = header.map((title) => optional[title] ?? true);
   return [header, ...rows].map((row) => row.filter((_, i) => isShown[i]));
 }

@@ -5,6 +5,7 @@ import { managerOf } from '../../components/managers/catalog.ts';
 import { kindOf } from '../../components/storage/catalog.ts';
 import { formatBytes, formatCount } from '../../kernel/format.ts';
 import type { Scenario } from '../../scenario/model.ts';
+import { cpusText } from '../../studies/review/labels.ts';
 import type { NodeKind, TopologyNode } from './model.ts';
 
 export function nodesOf(scenario: Scenario): TopologyNode[] {
@@ -43,7 +44,8 @@ function daemonNodes(scenario: Scenario): TopologyNode[] {
 function serverNodes(scenario: Scenario): TopologyNode[] {
   const agent = managerOf(scenario).manager?.agent;
   return [...scenario.servers.values()].map(({ name, host, standbyOf, primary, isUnmanaged }) => {
-    const { instance, cores, memoryBytes } = scenario.hosts.get(host)!.machine;
+    const { machine } = scenario.hosts.get(host)!;
+    const size = `${cpusText(machine, scenario)}, ${formatBytes(machine.memoryBytes)}`;
     return {
       ...nodeOn(scenario, 'server', name, host),
       detail: standbyOf === null ? 'primary' : `standby of ${standbyOf}`,
@@ -51,7 +53,7 @@ function serverNodes(scenario: Scenario): TopologyNode[] {
       role: standbyOf === null ? 'primary' : 'standby',
       isPassive: managerOf(scenario).spec.idle?.includes(name) ?? false,
       cluster: primary,
-      hardware: instance?.name ?? `${cores} vCPU, ${formatBytes(memoryBytes)}`,
+      hardware: machine.instance?.name ?? size,
     };
   });
 }

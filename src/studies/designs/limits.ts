@@ -1,14 +1,16 @@
 /** Says which limit a design meets if it cannot hold the data or carry the load. */
 
 import type { Hosting } from '../../components/wiring/rules.ts';
+import { isOwnServer } from '../../hardware/presets/own-servers.ts';
 import { lastingRate } from '../../hardware/presets/volume.ts';
-import { counted, formatBytes, formatPercent, formatWhole } from '../../kernel/format.ts';
+import { formatBytes, formatPercent, formatWhole } from '../../kernel/format.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import type { DiskChoice } from '../choose/choice.ts';
 import type { Current } from '../choose/current.ts';
 import type { Offer } from '../choose/offers.ts';
 import { isLocal, neededBytes, ROOM } from '../choose/volumes.ts';
+import { cpusText } from '../review/labels.ts';
 import type { Sample } from '../simulator.ts';
 import { bottleneck } from '../verdicts/utilization.ts';
 
@@ -59,9 +61,11 @@ export function loadLimit(windows: readonly Sample[], hosting: Hosting): string 
     if (limit === null || limit.utilization < SATURATED) continue;
     const { servers } = run.scenario;
     const server = servers.has(limit.subject) ? limit.subject : [...servers.keys()][0]!;
-    const { instance, cores, disk } = machineOf(run.scenario, server);
-    const vcpus = counted(cores, 'vCPU');
-    const machine = `${largestName(hosting)} (${instance ? `${instance.name}, ${vcpus}` : vcpus})`;
+    const largest = machineOf(run.scenario, server);
+    const { instance, disk } = largest;
+    const cpus = cpusText(largest, run.scenario);
+    const size = instance && !isOwnServer(instance) ? `${instance.name}, ${cpus}` : cpus;
+    const machine = `${largestName(hosting)} (${size})`;
     if (limit.kind === 'cpu') return `the CPU of ${machine} is saturated`;
     if (limit.kind !== 'disk') return `even ${machine} is limited by ${limit.name}`;
     const iops = formatWhole(lastingRate(disk, 'operations'));

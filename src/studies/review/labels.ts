@@ -1,17 +1,27 @@
 /** Names machines and disks. */
 
-import { managerOf } from '../../components/managers/catalog.ts';
-import { serviceWith } from '../../components/services/catalog.ts';
+import { serviceOf } from '../../components/services/lookup.ts';
+import { isOwnServer } from '../../hardware/presets/own-servers.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import { counted } from '../../kernel/format.ts';
-import type { Machine, Scenario } from '../../scenario/model.ts';
+import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import { machineOf } from '../../scenario/server-machine.ts';
 import { writeSize } from '../../scenario/units.ts';
 import type { DiskChoice } from '../experiments/hardware.ts';
 
-/** Returns an instance type, or vCPUs and memory where the service sells those. */
-export function machineName({ instance, cores, memoryBytes }: Machine, unit = 'vCPU'): string {
-  return instance?.name ?? `${counted(cores, unit)}, ${writeSize(memoryBytes, MIB)}`;
+/** Returns an instance type, or else the CPUs and memory of one of a scenario's machines. */
+export function machineName(machine: Machine, scenario: Scenario): string {
+  const { instance, memoryBytes } = machine;
+  return instance?.name ?? `${cpusText(machine, scenario)}, ${writeSize(memoryBytes, MIB)}`;
+}
+
+/** Counts a machine's CPUs, as vCPUs only if a cloud or a service sells those. */
+export function cpusText(machine: Machine, scenario: Scenario): string {
+  const isSoldFor = (server: Server) =>
+    machineOf(scenario, server.name).name === machine.name && serviceOf(scenario, server);
+  const { instance, cores } = machine;
+  const isRented = instance ? !isOwnServer(instance) : scenario.servers.values().some(isSoldFor);
+  return counted(cores, isRented ? 'vCPU' : cpuUnitOf(machine));
 }
 
 /** Returns what `cores` counts on a machine that no service sells. A vCPU may be half a core. */
@@ -19,12 +29,8 @@ export function cpuUnitOf({ threadsPerCore }: Machine): 'core' | 'thread' {
   return threadsPerCore > 1 ? 'thread' : 'core';
 }
 
-/** Names the machine of a server, with vCPUs only if a service sells those. */
 export function serverMachineName(scenario: Scenario, server: string): string {
-  const machine = machineOf(scenario, server);
-  const storage = scenario.servers.get(server)?.storage.kind ?? 'local';
-  const service = serviceWith({ storage, manager: managerOf(scenario).manager, instance: null });
-  return machineName(machine, service ? 'vCPU' : cpuUnitOf(machine));
+  return machineName(machineOf(scenario, server), scenario);
 }
 
 export function diskLabel({ kind, iops, bytesPerSecond, bytes }: DiskChoice): string {

@@ -15,6 +15,7 @@ import type { Choice } from '../choose/choice.ts';
 import { waitsForStandby } from '../choose/choice.ts';
 import { type Current, hasDisk, poolsOf } from '../choose/current.ts';
 import { standbysText } from '../choose/labels.ts';
+import { cpusText } from '../review/labels.ts';
 import { copyOf } from '../values.ts';
 import { isAboutFailure } from '../verdicts/judge.ts';
 
@@ -25,7 +26,7 @@ export function shoppingList(choice: Choice, run: Run, current: Current): string
   const { servers } = run.scenario;
   const byMachine = new Map<string, string[]>();
   for (const { name, zone } of servers.values()) {
-    const text = machineText(machineOf(run.scenario, name), choice);
+    const text = machineText(machineOf(run.scenario, name), run, choice);
     byMachine.set(text, [...(byMachine.get(text) ?? []), `${name} in zone ${zone}`]);
   }
   const { settings } = servers.get(current.primary.name)!;
@@ -40,8 +41,9 @@ export function shoppingList(choice: Choice, run: Run, current: Current): string
   ];
 }
 
-function machineText({ instance, cores, memoryBytes, disk, volume }: Machine, choice: Choice) {
-  const shape = `${cores} vCPU${cores === 1 ? '' : 's'}, ${writeSize(memoryBytes, MIB)}`;
+function machineText(machine: Machine, { scenario }: Run, choice: Choice): string {
+  const { instance, memoryBytes, disk, volume } = machine;
+  const shape = `${cpusText(machine, scenario)}, ${writeSize(memoryBytes, MIB)}`;
   const host = instance ? `${instance.name} (${shape})` : shape;
   if (!hasDisk(choice.storage)) return host;
   const { sizeBytes, iops, throughputBytesPerSecond: throughput } = volume;

@@ -113,10 +113,7 @@ export function mainTable(
 
 export function machineBlock(design: BuiltDesign, style: Style): Block {
   if (design.options.length === 0) return [];
-  const lines = [
-    ...fitted(optionRows(design.options), style),
-    ...indented(choiceText(design), style),
-  ];
+  const lines = [...fitted(optionRows(design), style), ...indented(choiceText(design), style)];
   return titled(`Machines for ${design.name}`, lines, style);
 }
 

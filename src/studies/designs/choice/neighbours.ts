@@ -27,8 +27,8 @@ import { hasMargin } from './trial.ts';
 const NEAR = { excess: 1.2, saving: 0.1 };
 
 /** Names the machine of an offer, or the largest size of a server that its service resizes. */
-export function offerName({ bill: { sizes }, machine }: Priced): string {
-  return sizes ? `up to ${sizes.most} ${sizes.unit}` : machineName(machine);
+export function offerName({ bill: { sizes }, machine, scenario }: Priced): string {
+  return sizes ? `up to ${sizes.most} ${sizes.unit}` : machineName(machine, scenario);
 }
 
 export function optionsAround(

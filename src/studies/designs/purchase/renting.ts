@@ -40,7 +40,7 @@ export async function estimateRenting(own: Appraisal, context: Context): Promise
   const { ownPrice } = own.machine;
   return {
     cloud: vendorOf(SELF_MANAGED, basis.current.region),
-    machine: machineName(last.machine),
+    machine: machineName(last.machine, last.scenario),
     commitmentYears: yearsOf(last.scenario),
     total,
     breakEvenPerMachine: total / own.scenario.servers.size,

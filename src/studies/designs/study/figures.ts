@@ -21,7 +21,7 @@ import { limitOf } from '../../estimate/estimate.ts';
 import { secondsOf } from '../../failover/range.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
 import { withPeakAfterLoss, withSurvivors } from '../../review/after-loss.ts';
-import { diskLabel, machineName } from '../../review/labels.ts';
+import { diskLabel, machineName, serverMachineName } from '../../review/labels.ts';
 import type { LatencyKind } from '../../review/latency.ts';
 import { latencyOf } from '../../review/latency.ts';
 import { judgeLoad } from '../../review/load.ts';
@@ -219,7 +219,7 @@ function estimatedFigures(chosen: Priced, basis: Basis) {
   };
   return {
     servers: servers.size,
-    machine: machineName(machine),
+    machine: machineName(machine, scenario),
     vcpus: machine.cores,
     memoryBytes: machine.memoryBytes,
     disk: disk && diskLabel(disk),
@@ -235,7 +235,7 @@ function estimatedFigures(chosen: Priced, basis: Basis) {
     sla: service?.sla?.(scenario) ?? null,
     replicas: replicasOf(parts),
     workers: parts.design.shards ?? 0,
-    coordinator: coordinator ? machineName(machineOf(scenario, coordinator.name)) : null,
+    coordinator: coordinator ? serverMachineName(scenario, coordinator.name) : null,
     witnesses: countWitnesses(scenario),
     proxies: countProxies(scenario),
     poolerHosts: poolerHosts(scenario).length,

@@ -1,6 +1,7 @@
 /** Names the limits that growth reaches and that no larger machine or volume lifts. */
 
 import type { Instance } from '../../../hardware/presets/instances.ts';
+import { isOwnServer } from '../../../hardware/presets/own-servers.ts';
 import { counted, formatBytes } from '../../../kernel/format.ts';
 import { offersOn } from '../../choose/offers.ts';
 import { ROOM } from '../../choose/volumes.ts';
@@ -79,8 +80,9 @@ function describeCpuLimit(
   const { cpu } = appraise(need, { ...offer, ...fastest }).busiest;
   const day = findFirstDay((each) => cpu * scaleOn(each).load >= 1, lastDay);
   if (!day) return null;
+  const cpus = counted(largest.vcpus, isOwnServer(largest) ? 'core' : 'vCPU');
   return (
-    `The load outgrows the largest machine, ${counted(largest.vcpus, 'vCPU')}, in about ` +
+    `The load outgrows the largest machine, ${cpus}, in about ` +
     `${formatDays(day)}; add replicas or shards before then.`
   );
 }

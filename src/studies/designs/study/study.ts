@@ -347,6 +347,6 @@ function unavailable({ name, parts }: Named, reason: string): ComparedDesign {
 function serverIn({ scenario }: Run, machine: Machine): NamedServer | undefined {
   if (!scenario.hardware.has(machine.name)) return undefined;
   const { instance, cores: vcpus, threadsPerCore, speed, memoryBytes } = machine;
-  const name = machineName(machine);
+  const name = machineName(machine, scenario);
   return { name, instance, vcpus, threadsPerCore, speed, memoryBytes, assumedCpu: null };
 }
