@@ -166,8 +166,9 @@ export function withSurvivors(
   };
 }
 
-/** Returns the seconds by which a loss shortens the p99, as that of a distant replica does. */
+/** Returns the seconds by which the loss of a distant read replica shortens the p99. */
 function latencySaved(healthy: Estimate, after: Estimate): number {
+  if (countReaders(after.situation) >= countReaders(healthy.situation)) return 0;
   const saved = (healthy.latency.all?.p99 ?? 0) - (after.latency.all?.p99 ?? 0);
   // The correction may stand for a stall, which shorter paths do not shorten.
   return saved > 0 && Number.isFinite(saved) ? saved / healthy.situation.correction.latency : 0;
