@@ -47,6 +47,13 @@ test('it is the cheapest type whose run has the margin, and nothing else changes
   for (const key of Object.keys(changes)) expect(key).toMatch(/^(hardware.reports|servers.pg2)\./);
 });
 
+test('--utilization chooses no machine that the limit of the file rejects', async () => {
+  const run = runWith('size.max_utilization=50%', 'workload.clients.app.rate=5/s');
+  const chosen = await chooseOpenHardware(run, simulator, { utilization: 0.95 });
+  const [{ result }] = await samplesOf(simulator, [chosen.run], 7);
+  expect(result.metrics['servers.pg2.cpu.utilization']).toBeLessThan(0.5);
+});
+
 test('if no machine passes, the shortfall of the costliest names the limit', async () => {
   const light = ['app', 'reports'].map((name) => `workload.clients.${name}.rate=5/s`);
   const run = runWith('slo=[clients.app.latency.p99 < 100us]', ...light);

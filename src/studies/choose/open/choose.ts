@@ -5,6 +5,7 @@ import { hostingOf } from '../../../components/wiring/catalog.ts';
 import { mapAt, remove, type Values } from '../../../components/wiring/values.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
 import type { Run } from '../../../scenario/variants.ts';
+import { CPU_LIMIT } from '../../estimate/server.ts';
 import { serverNamed } from '../../estimate/topology.ts';
 import { deriveOrThrow } from '../../experiments/executor.ts';
 import { applyHardware, type OpenEntry } from '../../experiments/hardware.ts';
@@ -51,7 +52,11 @@ export async function chooseOpenHardware(
 
   const announce = () => onStep(`choosing hardware.${entry.name}`);
   announce();
-  const margin = marginFor(sizeSectionOf(run.values), USUAL_CPU_TARGET, utilization);
+  // The review holds the file to its own limit and to saturation, whatever the option allows.
+  const section = sizeSectionOf(run.values);
+  const cpu = utilization && Math.min(utilization, CPU_LIMIT);
+  const isLooser = cpu !== undefined && cpu >= (section?.max_utilization ?? Infinity);
+  const margin = marginFor(section, USUAL_CPU_TARGET, isLooser ? undefined : cpu);
   const plan = await planOpenSearch(run, entry, margin, simulator, seed);
   const candidates = await candidatesOf(plan, openChoices(run, plan.current, entry));
   const search: Search = {
