@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { machineOf } from '../../src/scenario/server-machine.ts';
-import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
+import { trialOf } from '../../src/studies/designs/choice/trial.ts';
+import { compareDesigns, examineDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { DEFAULT_APPLICATION } from '../../src/studies/designs/question.ts';
 
 const SMALL = { ...DEFAULT_APPLICATION, workload: 'lookups', load: 200, dataBytes: 2 ** 28 };
@@ -48,6 +49,29 @@ function stalling(stalls) {
     );
   return { ...builtInSimulator, simulate };
 }
+
+test('only what a run from a steady start shows is taken for a stall of the disk', async () => {
+  const options = { application: SMALL, designs: ['single'], scaling: false, availability: false };
+  const run = applicationRun(SMALL, { slo: LIMITED.slo });
+  const { shown, basis } = await examineDesigns(run, builtInSimulator, options);
+  const { confirmed } = shown[0].examined;
+  const [window] = confirmed.runs.windows;
+  const isStalled = (ofCycle: object, overload: string | null) => {
+    const metrics = { ...window.result.metrics, ...ofCycle };
+    const cycle = { ...window, result: { ...window.result, metrics } };
+    const runs = { ...confirmed.runs, loaded: [window, cycle] };
+    return trialOf({ ...confirmed, runs, review: { ...confirmed.review, overload } }, basis)
+      .isStalled;
+  };
+  const slow = { 'latency.p99': 9 };
+  const backlog = { 'clients.app.unfinished': 1e6, 'clients.app.queue.longest_wait': 1000 };
+
+  expect(isStalled({}, null)).toBe(false);
+  expect(isStalled(slow, null)).toBe(true);
+  expect(isStalled(backlog, 'the backlog of app grows')).toBe(true);
+  // No disk widens a link.
+  expect(isStalled(slow, 'the link cannot carry the backups')).toBe(false);
+});
 
 test('no row carries a peak that the healthy run has missed', async () => {
   const { figures } = await compare(

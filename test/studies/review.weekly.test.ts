@@ -319,6 +319,34 @@ describe('after a failover', () => {
     expect((await afterwards(values, slow)).miss).toBe('it misses throughput.tps > 70');
   });
 
+  test('a backlog counts at the other peak too', async () => {
+    const backlog = { 'clients.early.unfinished': 1e6, 'clients.early.queue.longest_wait': 1000 };
+    const simulator = altering((run, result) =>
+      hasLoss(run) && result.metrics['throughput.tps'] > 70 ? withMetrics(result, backlog) : result,
+    );
+    const { miss } = await afterwards(twoPeaks('throughput.tps > 70'), simulator);
+    expect(miss).toBe('the backlog of early grows');
+  });
+
+  test('a backlog counts in the run from a steady start too', async () => {
+    const simulator = altering((run, result) => {
+      if (!hasLoss(run)) return result;
+      if (isCycle(run)) return withMetrics(result, BACKLOG);
+      return {
+        ...result,
+        slo: result.slo.map((each) => ({ ...each, basis: 'before-write-back' })),
+      };
+    });
+    const app = { count: 4, rate: '20/s', zone: 'a', connect: 'pg1', run: 'simple-update' };
+    const values = {
+      network: { zones: { a: 'east', b: 'east' }, rtt: { 'a~b': '5ms' } },
+      servers: { pg1: { zone: 'a' }, pg2: { zone: 'b', standby_of: 'pg1' } },
+      postgresql: { checkpoint_timeout: '30s' },
+      workload: { pgbench: { scale: 1 }, clients: { app } },
+    };
+    expect((await afterwards(values, simulator)).miss).toBe('the backlog of app grows');
+  });
+
   test.each([
     ['two', 'simulated'],
     ['one', 'calculated'],

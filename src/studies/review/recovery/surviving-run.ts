@@ -129,7 +129,7 @@ export async function runWorstSurvivors(
     const cycle = steady.ok ? await runAfterLoss(steady.run) : null;
     if (cycle === null) return null;
     samples.push(cycle);
-    if (!cycle.isStopped) ownRuns.push(cycle);
+    ownRuns.push(cycle);
   }
 
   const miss = findMiss();
