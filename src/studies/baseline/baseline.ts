@@ -120,6 +120,16 @@ export async function frozenAt(
   return prepareOrThrow(simulator, { run, start: warmStart(keepsCredits), shortcuts, changes });
 }
 
+/** Returns a frozen run with `factor` times its load, and its only phase. Throws `CannotStudy`. */
+export async function scaledPeak(
+  run: Run,
+  factor: number,
+  simulator: Simulator,
+): Promise<Pick<Peak, 'phase' | 'frozen'>> {
+  const frozen = await prepareOrThrow(simulator, { run, load: factor });
+  return { phase: peaksOf(frozen.scenario)[0]!, frozen };
+}
+
 /** Simulates the baseline's windows for `changed`, which is its scenario with another topology. */
 export function windowsOf(
   { peaks, seed }: Baseline,

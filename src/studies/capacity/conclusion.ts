@@ -20,7 +20,7 @@ import { hasScheduledEvents, scheduledText } from '../shortcuts/held-peak.ts';
 import type { Changes, SimulationRequest } from '../simulator.ts';
 import { isWithinNoise } from '../verdicts/noise.ts';
 import { isDevice } from '../verdicts/utilization.ts';
-import { type Confirmed, passesClearly } from './confirm.ts';
+import type { Confirmed } from './confirm.ts';
 import { bracketOf, isPlateau } from './next-loads.ts';
 import { checksIn, type Judged, limitingResults } from './probe.ts';
 import { rangeFields } from './range.ts';
@@ -76,6 +76,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     deciding.map(({ trial }) => trial),
     lastingGaps(run.scenario),
     open,
+    confirmed?.checks,
   );
   // The result lists a check without work as undecided, so the run need not warn of it too.
   const hasOpen = checks.some(({ needs }) => needs !== null);
@@ -242,7 +243,7 @@ function confirmationWarnings(
         `${formatRoughSeconds(cycleSeconds!)} were simulated`,
     confirmed?.isWholeSkipped &&
       'the whole scenario was not run at this load, so stalls that are seconds apart may be missed',
-    seeds.length === 1 && !confirmed?.repeated.every(passesClearly) && 'only one seed was run',
+    seeds.length === 1 && 'only one seed was run',
   ].filter(Boolean);
   const partly =
     'the capacity is only partly confirmed: to limit the time of the search, ' +

@@ -1,6 +1,7 @@
 /** Chooses the load to try next. The choice depends only on the probes so far. */
 import { marginOf, shortfallOf, worstShortfall } from '../verdicts/noise.ts';
-import { highestUtilization, type Judged, limitingResults } from './probe.ts';
+import { highestUtilization } from '../verdicts/utilization.ts';
+import { type Judged, limitingResults } from './probe.ts';
 import type { Probe } from './result.ts';
 
 export interface Bracket<P> {

@@ -4,7 +4,6 @@ import { SECOND, toSeconds } from '../../kernel/time.ts';
 import { read } from '../../measure/reading.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Gap } from '../../measure/uncertainty/gaps.ts';
-import { SATURATED } from '../../measure/utilization/resources.ts';
 import { scopeOf } from '../../run/check-scope.ts';
 import type { StopRule } from '../../run/experiment/options.ts';
 import { requirementOf, requirementsOf } from '../../run/requirements.ts';
@@ -12,11 +11,13 @@ import { checkedMetrics } from '../../scenario/checks/concerns.ts';
 import type { Comparison } from '../../scenario/checks/expression.ts';
 import { loadAt } from '../../scenario/offered-load.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
+import { findSlowBackupLink } from '../review/backup-links.ts';
+import { overloadOfWhole } from '../review/load.ts';
 import type { Sample } from '../simulator.ts';
 import { withGaps } from '../verdicts/gaps.ts';
 import { type Evidence, type Judgement, judge, missedOf } from '../verdicts/judge.ts';
-import { droppedLoadOf, overloadOf } from '../verdicts/overload.ts';
-import { bottleneck, type Resource, utilizations } from '../verdicts/utilization.ts';
+import { overloadOf } from '../verdicts/overload.ts';
+import { bottleneck, utilizations } from '../verdicts/utilization.ts';
 import type { Clock } from './clocks.ts';
 import type { CheckAtCapacity, Probe } from './result.ts';
 
@@ -47,12 +48,8 @@ export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
   const { metrics } = result;
   const { scenario } = run;
   const isFullRun = isWhole(trial);
-  const dropped = scenario.faults.length === 0 ? droppedLoadOf(run, metrics) : null;
   const resources = utilizations(run, result);
-  const busiest = highestUtilization(resources);
-  const overload = isFullRun
-    ? dropped
-    : (errorsIn(result) ?? overloadOf(trial, (group) => keepsUp(group, result, busiest)));
+  const overload = overloadIn(trial);
   const failed = scenario.slo.flatMap((check) => {
     // A budget or floor limits only loads above today's, and only if it passes today.
     const isLimit = () =>
@@ -89,20 +86,12 @@ export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
   };
 }
 
-/**
- * Whether the busiest resource can serve a group's rate, by the utilization law. Near saturation,
- * a run often ends with a long queue that chance or its start has left, and that would not grow.
- * A queue in front of idle resources has another cause, such as a stall.
- */
-function keepsUp({ name, rate }: ClientGroup, { metrics }: RunResult, busiest: number): boolean {
-  if (rate === null || busiest < SATURATED) return false;
-  return read(metrics).amount(`clients.${name}.throughput.tps`) > rate * busiest;
-}
-
-/** Returns the highest utilization among the resources that limit throughput when they are full. */
-export function highestUtilization(resources: readonly Resource[]): number {
-  const limiting = resources.filter(({ kind }) => kind !== 'wal-flush' && kind !== 'connections');
-  return Math.max(0, ...limiting.map(({ utilization }) => utilization));
+function overloadIn(trial: Trial): string | null {
+  const { run, result, peakAt } = trial;
+  if (isWhole(trial)) return run.scenario.faults.length > 0 ? null : overloadOfWhole(trial);
+  // Backups that fall behind at a peak catch up afterwards.
+  const ofBackups = peakAt === null ? findSlowBackupLink(trial) : null;
+  return errorsIn(result) ?? overloadOf(trial) ?? ofBackups;
 }
 
 /** A capacity is a load at which no transaction fails, whatever the cause. */
@@ -114,15 +103,21 @@ function errorsIn({ metrics }: RunResult): string | null {
 
 /**
  * Returns each requirement with its worst result in the trials that can judge it. One that holds
- * there is undecided if it is among `open`.
+ * there is undecided if it is among `open`. Where the trials lack the work of a small client group,
+ * its verdict is that of `reviewed`.
  */
 export function checksIn(
   trials: readonly Trial[],
   gaps: readonly Gap[],
   open: readonly Judgement[],
+  reviewed: readonly Judgement[] = [],
 ): CheckAtCapacity[] {
   const requirements = requirementsOf(trials[0]!.run.scenario);
-  const judged = requirements.map((requirement) => judge(requirement, evidenceOf(trials)));
+  const judged = requirements.map((requirement) => {
+    const own = judge(requirement, evidenceOf(trials));
+    const other = reviewed.find(({ text }) => text === own.text);
+    return other && (own.lacks === 'work' || other.lacks === 'samples') ? other : own;
+  });
   return withGaps(judged, requirements, gaps, trials).map(({ lacks = null, ...result }) => {
     const { text } = result;
     const left = result.holds ? open.find((each) => each.text === text) : undefined;
@@ -167,7 +162,7 @@ function loadOfSessions(group: ClientGroup, { metrics }: RunResult): number {
  * Whether a check is on cost or throughput, or asks for at least some total. Less load does not
  * repair such a check.
  */
-function isBudgetOrFloor(check: Comparison): boolean {
+export function isBudgetOrFloor(check: Comparison): boolean {
   const { left, operator, right } = check;
   const bound = operator.startsWith('>') ? right : operator.startsWith('<') ? left : null;
   if (bound?.kind === 'number' && scopeOf(check) === 'duration') return true;

@@ -111,18 +111,19 @@ async function simulateAll(
   return requests.map((request, index) => sampleOf(request, results[index]!));
 }
 
-/** Returns a simulator that runs the requests of a batch once if their values are equal. */
+/** Returns a simulator that runs requests with equal values once. Its batches must not overlap. */
 export function withoutRepeats(simulator: Simulator): Simulator {
   const keyOf = ({ run, ...options }: SimulationRequest) => JSON.stringify([run.values, options]);
+  const known = new Map<string, RunResult>();
   return {
     derive: (run, changes) => simulator.derive(run, changes),
     measure: simulator.measure?.bind(simulator),
     async simulate(requests) {
-      const keys = requests.map(keyOf);
-      const distinct = [...new Set(keys)];
-      const isFirst = (_: unknown, index: number) => keys.indexOf(keys[index] ?? '') === index;
-      const results = await simulator.simulate(requests.filter(isFirst));
-      return keys.flatMap((key) => results[distinct.indexOf(key)] ?? []);
+      const keyed = requests.map((each) => [keyOf(each), each] as const);
+      const added = new Map(keyed.filter(([key]) => !known.has(key)));
+      const results = added.size > 0 ? await simulator.simulate([...added.values()]) : [];
+      for (const [i, key] of [...added.keys()].entries()) known.set(key, results[i]!);
+      return keyed.map(([key]) => known.get(key)!);
     },
   };
 }

@@ -62,19 +62,20 @@ export async function withEveryJob(
 }
 
 /**
- * Runs the whole scenario at each time that has jobs. `windows` has a run of each peak.
+ * Runs the whole scenario at each time that has jobs. `atPeak` returns a run of a peak.
  * Throws `CannotStudy`.
  */
 export async function runEveryJob(
   { clocks, open }: Omit<EveryJob, 'baseline'>,
   simulator: Simulator,
   seed: number,
-  windows: readonly Sample[],
+  atPeak: (position: number) => Sample | undefined,
 ): Promise<JobsOutcome> {
   const outcomes: JobsOutcome[] = [];
-  for (const { run, load, peaks } of clocks) {
-    const own = peaks.flatMap((i) => windows[i] ?? []);
-    if (load !== null) outcomes.push(await runWithJobs(simulator, run, load, seed, own));
+  for (const [position, { run, load, peaks }] of clocks.entries()) {
+    const own = peaks.flatMap((i) => atPeak(i) ?? []);
+    if (load !== null)
+      outcomes.push(await runWithJobs(simulator, { run, load, position }, seed, own));
   }
   const unmet = outcomes.flatMap((each) => each.unmet);
   const ordered = [...missedOf(unmet), ...unmet, ...open];
@@ -83,6 +84,7 @@ export async function runEveryJob(
     dropped: outcomes.find(({ dropped }) => dropped !== null)?.dropped ?? null,
     crashes: outcomes.flatMap(({ crashes }) => crashes),
     events: outcomes.flatMap(({ events }) => events),
+    runs: outcomes.flatMap(({ runs }) => runs),
   };
 }
 

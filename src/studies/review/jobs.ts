@@ -26,7 +26,7 @@ import { devicesIn } from './margin.ts';
 import type { Saturation } from './result.ts';
 
 /** The estimated CPU seconds that a whole run should cost, and the most that it may. */
-const WHOLE_WORK = 10;
+export const WHOLE_WORK = 10;
 export const MOST_WHOLE_WORK = 60;
 /** With fewer requests for each of a job's, the job's own latency would move the percentiles. */
 const REQUESTS_PER_JOB = 2000;
@@ -44,6 +44,16 @@ export interface JobsOutcome {
   readonly crashes: readonly Judgement[];
   /** Says that the jobs decide, if it has failed. */
   readonly events: readonly string[];
+  readonly runs: readonly JobsRun[];
+}
+
+/** The whole scenario of the clock at a position, at the share `load` of its load. */
+export interface JobsRun {
+  readonly position: number;
+  readonly load: number;
+  readonly whole: Sample;
+  /** The runs of its peaks with the stalls of `whole`; none if that has the full load. */
+  readonly stalled: readonly Sample[];
 }
 
 /** Predicts the transactions of the whole scenario, and the CPU seconds of simulating them. */
@@ -80,8 +90,7 @@ export function wholeLoadOf(baseline: Baseline): number | null {
 /** Runs a configuration that has passed in `windows`, at its peaks. Throws `CannotStudy`. */
 export async function runWithJobs(
   simulator: Simulator,
-  run: Run,
-  load: number,
+  { run, load, position }: Pick<JobsRun, 'load' | 'position'> & { run: Run },
   seed: number,
   windows: readonly Sample[],
 ): Promise<JobsOutcome> {
@@ -98,7 +107,8 @@ export async function runWithJobs(
   const crashes = crashesIn(whole);
   const hasFailed =
     dropped !== null || crashes.length > 0 || unmet.some(({ undecided }) => !undecided);
-  return { unmet, dropped, crashes, events: hasFailed ? [jobsText(run, load)] : [] };
+  const events = hasFailed ? [jobsText(run, load)] : [];
+  return { unmet, dropped, crashes, events, runs: [{ position, load, whole, stalled: peaks }] };
 }
 
 export function jobsText({ scenario }: Run, load: number): string {

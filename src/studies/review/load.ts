@@ -8,10 +8,10 @@ import { requirementOf } from '../../run/requirements.ts';
 import { checkedMetrics, isAbout } from '../../scenario/checks/concerns.ts';
 import { loadVaries } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
-import type { Baseline } from '../baseline/baseline.ts';
+import type { Baseline, Peak } from '../baseline/baseline.ts';
 import { meanLoadOf } from '../baseline/mean-load.ts';
 import { hasClosedLoop } from '../baseline/rates.ts';
-import { conduct, conductOne, samplesOf } from '../experiments/executor.ts';
+import { conduct, conductOne } from '../experiments/executor.ts';
 import { inLockstep } from '../lockstep.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import { warmStart } from '../shortcuts/start.ts';
@@ -26,18 +26,25 @@ import {
   undecided,
 } from '../verdicts/judge.ts';
 import { droppedLoadOf, unsustained } from '../verdicts/overload.ts';
-import { type Checks, isClose, typicalRuns, typicalWindows } from '../verdicts/seeds.ts';
+import { isClose, type Stated, typicalWindows } from '../verdicts/seeds.ts';
 import { bottleneck } from '../verdicts/utilization.ts';
+import { AddedRuns } from './added-runs.ts';
 import { statedChecks } from './after-loss.ts';
 import { findSlowBackupLink } from './backup-links.ts';
 import type { Clock } from './every-job.ts';
 import { type EveryJob, runEveryJob, withEveryJob } from './every-job.ts';
 import { costOfWhole, type JobsOutcome, measureSaturation } from './jobs.ts';
-import type { KnownWorkload, ReviewOptions } from './options.ts';
+import type { AddedRun, KnownWorkload, ReviewOptions } from './options.ts';
 import type { Review, Saturation } from './result.ts';
 import { measureBaseline, placed, stopRuleOf } from './screen.ts';
 import { atWorst, loadsAt, type PeakRuns, runPeak } from './windows.ts';
-import { cyclesAfter, lacksWriteBack, limitsLeftOpen, understatesTail } from './write-back.ts';
+import {
+  cyclesAfter,
+  cyclesAt,
+  lacksWriteBack,
+  limitsLeftOpen,
+  understatesTail,
+} from './write-back.ts';
 
 export interface LoadRuns extends Pick<Review, 'depth' | 'overload' | 'saturations' | 'close'> {
   /** The baseline at the file's own time of day. */
@@ -58,6 +65,8 @@ export interface LoadRuns extends Pick<Review, 'depth' | 'overload' | 'saturatio
   readonly billed: Sample;
   /** The outcome of the whole scenario with its jobs. */
   readonly jobs: JobsOutcome;
+  /** The longer windows, the cycles and the whole scenario, with every seed. */
+  readonly added: readonly AddedRun[];
 }
 
 /** A file with at most this many transactions, or this short, is no longer than a window. */
@@ -72,16 +81,17 @@ export async function screenLoad(baseline: Baseline, simulator: Simulator): Prom
     depth: 'screen',
     given: baseline,
     everyJob: { baseline, clocks: [], open: [] },
-    peaks: windows.map((window) => ({ window, loads: loadsAt(baseline, window), lighter: null })),
+    peaks: windows.map((window) => asScreened(baseline, window)),
     windows,
     loaded: windows,
     forLimits: [],
     wholes: [],
     whole: null,
     billed,
-    jobs: { unmet: [], dropped: null, crashes: [], events: [] },
+    jobs: { unmet: [], dropped: null, crashes: [], events: [], runs: [] },
+    added: [],
     close: [],
-    ...(await findOverload(windows, seed, simulator)),
+    ...(await findOverload(windows, seed, simulator, true)),
   };
 }
 
@@ -96,46 +106,37 @@ export async function confirmLoad(
   earlier?: LoadRuns,
   stated?: Run,
 ): Promise<LoadRuns> {
-  const { seed, known, defaultLimit = null } = options;
+  const { seed, known, atLimit, defaultLimit = null } = options;
   const { run } = screened;
   const everyJob = await jobsOf(screened, simulator, known);
   const { baseline, clocks } = everyJob;
   const given = { ...screened, peaks: screened.peaks.slice(0, clocks[0]?.peaks.length) };
-  const first = await inLockstep(simulator, baseline.peaks, (peak, own) =>
-    runPeak(baseline, peak, own),
-  );
-
   const slo = statedChecks({ checks: run.scenario.slo.filter(isSteady), defaultLimit });
-  const close: Checks[] = [];
-  const typical = async (samples: readonly Sample[], repeat = typicalRuns) => {
-    const found = await repeat({ slo, seed }, samples, simulator);
-    close.push(...found.close);
-    return found.samples;
-  };
-  const windows = await typical(
-    first.map(({ window }) => window),
-    typicalWindows,
+  const added = new AddedRuns({ slo, seed }, simulator, atLimit);
+
+  const first = await inLockstep(simulator, baseline.peaks, async (peak, own) =>
+    added.wants('groups') ? runPeak(baseline, peak, own) : asScreened(baseline, peak),
   );
+  for (const [i, { window }] of first.entries())
+    if (window !== baseline.peaks[i]) added.record('groups', i, window);
+  const lengthened = first.map(({ window }) => window);
+  const { samples: windows, close } = atLimit
+    ? { samples: lengthened, close: [] }
+    : await typicalWindows({ slo, seed }, lengthened, simulator);
   const peaks = first.map((each, i) => ({ ...each, window: windows[i] ?? each.window }));
 
-  const needsCycle = options.sparesCycles ? lacksWriteBack : understatesTail;
-  const stop = stopRuleOf(options);
-  const cycles = await typical(await cyclesAfter(windows, simulator, seed, needsCycle, stop));
-  const judgeIn = (samples: readonly Sample[]) =>
-    slo.map((check) => judge(requirementOf(check), { peaks: samples }));
-  const passes = missedOf(judgeIn([...windows, ...cycles])).length === 0;
-  const isInDoubt = (window: Sample) =>
-    limitsLeftOpen(window).some((text) => text !== defaultLimit) ||
-    (passes && isClose({ slo, seed }, judgeIn([window])));
-  const others = windows.filter((each) => !needsCycle(each));
-  const forLimits = await typical(await cyclesAfter(others, simulator, seed, isInDoubt, stop));
+  const { cycles, forLimits } = atLimit
+    ? { cycles: await added.run('cycles', cyclesAt(baseline.peaks, atLimit)), forLimits: [] }
+    : await cyclesFor(windows, { slo, seed }, added, simulator, options);
 
+  const own = atLimit ? atLimit.whole : stated && { run: stated };
+  const [whole = null] = await added.run('whole', own ? [{ ...own, position: 0 }] : []);
+  await added.repeatTightest();
   // A caller that knows the mean load has chosen the run to bill.
   const short = known?.mean === undefined && isShort(baseline) ? clocks : [];
-  const [whole = null] = await typical(await samplesOf(simulator, stated ? [stated] : [], seed));
   const warm = await conduct(
     simulator,
-    (whole ? clocks.slice(1) : short).map((each) => ({
+    (stated ? clocks.slice(1) : short).map((each) => ({
       run: each.run,
       seed,
       start: warmStart(false),
@@ -144,10 +145,17 @@ export async function confirmLoad(
   const wholes = whole ? [whole, ...warm] : warm;
   const billed = wholes[0] ?? (await runMeanLoad(given, simulator, known)) ?? windows[0];
   if (billed === undefined) throw new Error('a baseline has at least one peak');
-  const jobs = await runEveryJob(everyJob, simulator, seed, windows);
+  // At a limit, only the cycles have the reviewed load.
+  const atPeak = (i: number) =>
+    atLimit
+      ? added.all.find(({ stage, position }) => stage === 'cycles' && position === i)
+      : windows[i];
+  const withJobs = { ...everyJob, clocks: added.wants('jobs') ? clocks : [] };
+  const jobs = await runEveryJob(withJobs, simulator, seed, atPeak);
 
   const isSame = windows.every((each, i) => each === earlier?.windows[i]);
-  const atPeaks = earlier && isSame ? earlier : await findOverload(windows, seed, simulator);
+  const atPeaks =
+    earlier && isSame ? earlier : await findOverload(windows, seed, simulator, !atLimit);
   // A stopped cycle has missed a limit, and ends amid the stall that made it miss.
   const ended = [...cycles, ...forLimits].filter(({ isStopped }) => !isStopped);
   const [inCycle] = ended.flatMap((each) => unsustained(each) ?? []);
@@ -164,14 +172,40 @@ export async function confirmLoad(
     whole,
     billed,
     jobs,
-    close,
+    added: added.all,
+    close: [...close, ...added.close],
     overload: atPeaks.overload ?? inCycle ?? inWhole ?? findSlowBackupLink(billed),
     saturations: atPeaks.saturations,
   };
 }
 
+/** Runs a cycle where write-back is suspected, and then where a stated limit is in doubt. */
+async function cyclesFor(
+  windows: readonly Sample[],
+  stated: Stated,
+  added: AddedRuns,
+  simulator: Simulator,
+  options: ReviewOptions,
+): Promise<{ cycles: readonly Sample[]; forLimits: readonly Sample[] }> {
+  const after = async (isWanted: (window: Sample) => boolean) =>
+    added.run('cycles', await cyclesAfter(windows, simulator, isWanted, stopRuleOf(options)));
+  const needsCycle = options.sparesCycles ? lacksWriteBack : understatesTail;
+  const cycles = await after(needsCycle);
+  const judgeIn = (samples: readonly Sample[]) =>
+    stated.slo.map((check) => judge(requirementOf(check), { peaks: samples }));
+  const passes = missedOf(judgeIn([...windows, ...cycles])).length === 0;
+  const isInDoubt = (window: Sample) =>
+    limitsLeftOpen(window).some((text) => text !== options.defaultLimit) ||
+    (passes && isClose(stated, judgeIn([window])));
+  return { cycles, forLimits: await after((each) => !needsCycle(each) && isInDoubt(each)) };
+}
+
+function asScreened(baseline: Baseline, window: Peak): PeakRuns {
+  return { window, loads: loadsAt(baseline, window), lighter: null };
+}
+
 /** A varying load may end amid a backlog that would drain, so only its dropped requests count. */
-function overloadOfWhole(whole: Sample): string | null {
+export function overloadOfWhole(whole: Sample): string | null {
   const { run, result } = whole;
   const isConstant = !loadVaries(run.scenario) && !hasScheduledEvents(run.scenario);
   return isConstant ? unsustained(whole) : droppedLoadOf(run, result.metrics);
@@ -185,6 +219,7 @@ async function jobsOf(
   const { run, seed } = baseline;
   if (!known?.jobs)
     return withEveryJob(baseline, simulator, (moved) => measureBaseline(moved, simulator, seed));
+  if (!known.place) return { baseline, ...known.jobs };
   const clocks: Clock[] = [];
   for (const [i, clock] of known.jobs.clocks.entries())
     clocks.push({ ...clock, run: i === 0 ? run : await placed(clock.run, known, simulator) });
@@ -227,12 +262,13 @@ async function findOverload(
   windows: readonly Sample[],
   seed: number,
   simulator: Simulator,
+  mayHaveMargin: boolean,
 ): Promise<Pick<Review, 'overload' | 'saturations'>> {
   const saturations: Saturation[] = [];
   for (const window of windows) {
     const why = unsustained(window);
     if (why !== null) return { overload: withCause(why, window), saturations };
-    const found = await measureSaturation(simulator, seed, window);
+    const found = mayHaveMargin && (await measureSaturation(simulator, seed, window));
     if (found) saturations.push({ ...found, text: withCause(found.text, window) });
   }
   return { overload: null, saturations };

@@ -2,9 +2,12 @@
 
 import type { Run } from '../../scenario/variants.ts';
 import type { Baseline, Peak } from '../baseline/baseline.ts';
+import type { ConfirmationOptions } from '../baseline/confirmation.ts';
 import type { Estimate } from '../estimate/estimate.ts';
 import type { Situation } from '../estimate/server.ts';
+import type { Experiment } from '../experiments/experiment.ts';
 import type { ReviewRow } from '../failover/review-row.ts';
+import type { Sample } from '../simulator.ts';
 import type { Drilled } from '../verdicts/failures.ts';
 import type { EveryJob } from './every-job.ts';
 import type { Implied } from './implied.ts';
@@ -37,6 +40,7 @@ export interface ReviewOptions {
    */
   readonly defaultLimit?: string | null;
   readonly known?: KnownWorkload;
+  readonly atLimit?: AtLimit;
   /** Makes a confirmation run the peak after the worst of these, even without `recovery`. */
   readonly losses?: RequiredLosses;
   /** Decides only whether a saturated server carries the peak after a loss; default the file's. */
@@ -44,6 +48,32 @@ export interface ReviewOptions {
   /** Called before the parts are failed, which takes most of the time. */
   onRecovery?(): void;
 }
+
+/** The kinds of run that a confirmation adds, in order: `groups` measures small client groups. */
+export type Stage = 'groups' | 'cycles' | 'whole' | 'jobs';
+
+export interface AddedRun extends Sample {
+  readonly stage: Stage;
+  /** The position of its peak, or of its clock if it is a whole scenario. */
+  readonly position: number;
+}
+
+/**
+ * Given by a caller that has raised the load until long windows only just pass. Those are `known`,
+ * and are not repeated. The review ends at the first run that fails, with whatever seed.
+ */
+export interface AtLimit {
+  /** A caller that lowers the load after a failure asks only for the kind of run that failed. */
+  readonly stages: readonly Stage[];
+  readonly hasOneSeed: boolean;
+  /** The cycle of each peak; null if it needs none. */
+  readonly cycles: readonly (Cycle | null)[];
+  /** The scenario as `pgherd run` simulates it, with its faults; null if that costs too much. */
+  readonly whole: Omit<Experiment, 'seed'> | null;
+  fails(run: AddedRun): boolean;
+}
+
+export type Cycle = ConfirmationOptions & Pick<Experiment, 'stop' | 'isMixEven' | 'pilotSeed'>;
 
 /** The losses that a scenario must survive, as its failures or a failure profile have shown. */
 export interface RequiredLosses {

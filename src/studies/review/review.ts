@@ -114,7 +114,9 @@ async function runsFor(
   const load = await confirmLoad(baseline, simulator, options, earlier, whole);
   const { losses } = options;
   const survivors = losses ? await runWorstSurvivors(losses, load, simulator, options) : null;
-  return { ...load, survivors, faults: await runOwnFaults(run, simulator, options) };
+  // At a limit, the whole run has had the faults.
+  const faults = options.atLimit ? null : await runOwnFaults(run, simulator, options);
+  return { ...load, survivors, faults };
 }
 
 /** Returns `bare` without credits, and with the invariants of `given` unless faults test them. */

@@ -2,24 +2,37 @@
 
 import { toSeconds } from '../../kernel/time.ts';
 import { resolveMetric } from '../../measure/resolve.ts';
+import type { Peak } from '../baseline/baseline.ts';
 import { steadyRun } from '../baseline/confirmation.ts';
-import { conduct, prepareOrThrow } from '../experiments/executor.ts';
+import { prepareOrThrow } from '../experiments/executor.ts';
 import type { Arrangement, Experiment } from '../experiments/experiment.ts';
 import { longerWarmup } from '../shortcuts/window.ts';
 import type { Sample, Simulator } from '../simulator.ts';
+import type { Planned } from './added-runs.ts';
+import type { AtLimit } from './options.ts';
 
-/** Repeats from a steady start each window that `isWanted`. Throws `CannotStudy`. */
+/** Plans a cycle for each window that `isWanted`. Throws `CannotStudy`. */
 export async function cyclesAfter(
   windows: readonly Sample[],
   simulator: Simulator,
-  seed: number,
   isWanted: (window: Sample) => boolean,
   stop?: Experiment['stop'],
-): Promise<Sample[]> {
-  const experiments: Experiment[] = [];
-  for (const window of windows.filter(isWanted))
-    experiments.push({ ...(await steadyRepeatOf(window, simulator)), seed, stop });
-  return conduct(simulator, experiments);
+): Promise<Planned[]> {
+  const planned: Planned[] = [];
+  for (const [position, window] of windows.entries())
+    if (isWanted(window))
+      planned.push({ ...(await steadyRepeatOf(window, simulator)), position, stop });
+  return planned;
+}
+
+/** Plans the cycles that a caller asks for. Its windows may have a higher load than their peaks. */
+export function cyclesAt(peaks: readonly Peak[], { cycles }: AtLimit): Planned[] {
+  return peaks.flatMap((peak, position) => {
+    const cycle = cycles[position];
+    if (!cycle) return [];
+    const { stop, isMixEven, pilotSeed } = cycle;
+    return { ...steadyRun(peak.frozen, peak, cycle), position, stop, isMixEven, pilotSeed };
+  });
 }
 
 /** Arranges the run of a window from a steady start. Throws `CannotStudy`. */

@@ -7,13 +7,14 @@ import { toSeconds } from '../../kernel/time.ts';
 import { type Match, type Metrics, read, totalOf } from '../../measure/reading.ts';
 import { isLatency, resolveMetric } from '../../measure/resolve.ts';
 import { BACKLOG_SHARE, droppedShareOf, hasBacklog } from '../../measure/utilization/overload.ts';
+import { SATURATED } from '../../measure/utilization/resources.ts';
 import { judgeFigures } from '../../run/judge/judge.ts';
 import { checkedMetrics } from '../../scenario/checks/concerns.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import type { Sample } from '../simulator.ts';
-import type { Measured } from './utilization.ts';
+import { highestUtilization, type Measured, utilizations } from './utilization.ts';
 
 /** Lag that grows from zero ends at twice its mean; steady lag ends near its mean. */
 const GROWING_LAG = 1.4;
@@ -27,20 +28,17 @@ const REJECTED = /^(08|53)/;
 /**
  * Returns why a run at constant load and without faults is overloaded, or null: transactions are
  * shed or rejected, arrive faster than they complete, are replicated more slowly than they commit,
- * or dirty more pages than a disk can write back. Other errors may be part of the workload, and
- * so may the backlog of a group for which `keepsUp` holds.
+ * or dirty more pages than a disk can write back. Other errors may be part of the workload.
  */
-export function overloadOf(
-  { run, result }: { run: Run; result: Measured },
-  keepsUp: (group: ClientGroup) => boolean = () => false,
-): string | null {
+export function overloadOf({ run, result }: { run: Run; result: Measured }): string | null {
   const { metrics } = result;
   const { workload, duration, warmup } = run.scenario;
   const seconds = toSeconds(duration - warmup);
   const dropped = droppedLoadOf(run, metrics);
   if (dropped !== null) return dropped;
   const completed = read(metrics).amount('latency.count');
-  const doubtful = [...workload.clients.values()].filter((group) => !keepsUp(group));
+  const busiest = highestUtilization(utilizations(run, result));
+  const doubtful = [...workload.clients.values()].filter((each) => !keepsUp(each, result, busiest));
   const behind = doubtful.find(({ name, count, rate, every }) =>
     hasBacklog(
       { sessions: count, rate, every },
@@ -56,6 +54,16 @@ export function overloadOf(
   // A load with a fixed rate does not slow down for the disk, so it gets no allowance.
   const isOpen = [...workload.clients.values()].every(({ rate }) => rate !== null);
   return writeBackOverload(result, isOpen ? 1 : FULL_DISK);
+}
+
+/**
+ * Whether the busiest resource can serve a group's rate, by the utilization law. Near saturation,
+ * a run often ends with a long queue that chance or its start has left, and that would not grow.
+ * A queue in front of idle resources has another cause, such as a stall.
+ */
+function keepsUp({ name, rate }: ClientGroup, { metrics }: Measured, busiest: number): boolean {
+  if (rate === null || busiest < SATURATED) return false;
+  return read(metrics).amount(`clients.${name}.throughput.tps`) > rate * busiest;
 }
 
 /**

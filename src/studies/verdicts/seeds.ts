@@ -23,6 +23,8 @@ export type Checks = readonly Judgement[];
 export interface Stated {
   readonly slo: readonly Comparison[];
   readonly seed: number;
+  /** The seeds to run whatever the figures; default 1. */
+  readonly leastSeeds?: number;
 }
 
 /** The results of the same runs, with one list of checks for each seed. */
@@ -55,7 +57,7 @@ export async function withSeeds(
   stated: Stated,
   firstSeed: number,
   first: Checks,
-  repeat: (seed: number) => Promise<Checks>,
+  repeat: (seed: number) => Promise<Checks | null>,
   hasFaults = false,
 ): Promise<Series> {
   const [seeds, checks] = [[firstSeed], [first]];
@@ -66,8 +68,9 @@ export async function withSeeds(
         ? needsSecondSeed(stated, first, hasFaults)
         : isClose(stated, checks.flat(), VERY_CLOSE) ||
           byCheck({ seeds, checks }).some(isWithinNoise);
-    if (!isOpen) break;
-    checks.push(await repeat(seed));
+    const found = isOpen || seeds.length < (stated.leastSeeds ?? 1) ? await repeat(seed) : null;
+    if (found === null) break;
+    checks.push(found);
     seeds.push(seed);
   }
   return { seeds, checks };
@@ -95,17 +98,18 @@ export interface TypicalRuns {
 
 /**
  * Repeats runs at the peaks as `withSeeds` asks, and returns those of the first seed that agrees
- * with the majority, so that the figures match the verdict. Throws `CannotStudy`.
+ * with the majority, so that the figures match the verdict. `repeat` may decline with null.
+ * Throws `CannotStudy`.
  */
 export async function typicalRuns(
   stated: Stated,
   first: readonly Sample[],
-  simulator: Simulator,
+  repeat: (seed: number) => Promise<Sample[]> | null,
 ): Promise<TypicalRuns> {
-  const runs = first.map(({ run }) => run);
   const all = [first];
   const series = await withSeeds(stated, stated.seed, decidedIn(stated, first), async (seed) => {
-    const samples = await samplesOf(simulator, runs, seed);
+    const samples = await repeat(seed);
+    if (samples === null) return null;
     all.push(samples);
     return decidedIn(stated, samples);
   });
@@ -144,7 +148,13 @@ export async function typicalWindows(
     const changes = { duration: writeDuration(warmup + times * (duration - warmup)) };
     return conductOne(own, { run, changes, seed: stated.seed });
   });
-  return typicalRuns(stated, longer, simulator);
+  const runs = longer.map(({ run }) => run);
+  return typicalRuns(stated, longer, (seed) => samplesOf(simulator, runs, seed));
+}
+
+/** Returns the margin of the stated check that is nearest to its limit in some runs. */
+export function leastMarginIn(stated: Stated, samples: readonly Sample[]): number {
+  return Math.min(1, ...decidedIn(stated, samples).flatMap((each) => marginOf(each) ?? []));
 }
 
 function decidedIn({ slo }: Stated, peaks: readonly Sample[]): Judgement[] {

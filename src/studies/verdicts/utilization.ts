@@ -51,3 +51,9 @@ export function withWriteBack(result: Measured): Metrics {
   ]);
   return { ...result.metrics, ...Object.fromEntries(demands) };
 }
+
+/** Returns the highest utilization among the resources that limit throughput when they are full. */
+export function highestUtilization(resources: readonly Resource[]): number {
+  const limiting = resources.filter(({ kind }) => kind !== 'wal-flush' && kind !== 'connections');
+  return Math.max(0, ...limiting.map(({ utilization }) => utilization));
+}

@@ -1,0 +1,108 @@
+/** Makes the runs that a confirmation adds to the windows, each with the seeds that it needs. */
+
+import { sumOf } from '../estimate/demand.ts';
+import { conduct } from '../experiments/executor.ts';
+import type { Experiment } from '../experiments/experiment.ts';
+import type { Sample, Simulator } from '../simulator.ts';
+import { type Checks, leastMarginIn, type Stated, typicalRuns } from '../verdicts/seeds.ts';
+import type { AddedRun, AtLimit, Stage } from './options.ts';
+
+/** An experiment for the peak or the clock at a position. */
+export type Planned = Omit<Experiment, 'seed'> & Pick<AddedRun, 'position'>;
+
+/** The runs with the first seed, and the experiments that repeat them. */
+interface Series {
+  readonly stage: Stage;
+  readonly first: readonly Sample[];
+  readonly again: readonly Planned[];
+}
+
+/**
+ * At a limit, a run that has cost over so many CPU seconds gets a third seed only if the second
+ * leaves doubt, and a whole scenario gets no other seed.
+ */
+const MOST_WORK = { ofAllSeeds: 1.5, ofWhole: 3 };
+
+export class AddedRuns {
+  /** Every run with every seed, in order. */
+  readonly all: AddedRun[] = [];
+  /** For each check that is close to its limit, its result with each seed. */
+  readonly close: Checks[] = [];
+  private readonly waiting: Series[] = [];
+  private readonly stated: Stated;
+  private readonly simulator: Simulator;
+  private readonly limit: AtLimit | undefined;
+
+  constructor(stated: Stated, simulator: Simulator, limit: AtLimit | undefined) {
+    this.stated = stated;
+    this.simulator = simulator;
+    this.limit = limit;
+  }
+
+  wants(stage: Stage): boolean {
+    return !this.hasEnded && (this.limit?.stages.includes(stage) ?? true);
+  }
+
+  record(stage: Stage, position: number, sample: Sample): void {
+    this.all.push({ ...sample, stage, position });
+  }
+
+  /**
+   * Returns the samples of the seed that agrees with most. At a limit every run is close, so other
+   * seeds wait for `repeatTightest`. Throws `CannotStudy`.
+   */
+  async run(stage: Stage, planned: readonly Planned[]): Promise<readonly Sample[]> {
+    if (!this.wants(stage) || planned.length === 0) return [];
+    const first = await this.conduct(stage, planned, this.stated.seed);
+    const again = planned.map((each, i): Planned => {
+      const { position, stop, isMixEven, pilotSeed } = each;
+      const { run, isStopped } = first[i]!;
+      // A stopped run is shorter than its experiment.
+      return isStopped ? each : { run, position, stop, isMixEven, pilotSeed };
+    });
+    if (this.limit === undefined) return this.repeat({ stage, first, again });
+    this.waiting.push(...first.map((each, i) => ({ stage, first: [each], again: [again[i]!] })));
+    return first;
+  }
+
+  /** Gives other seeds to the run that is nearest to a limit. Throws `CannotStudy`. */
+  async repeatTightest(): Promise<void> {
+    const isAffordable = ({ stage, first }: Series) =>
+      stage !== 'whole' || workOf(first) <= MOST_WORK.ofWhole;
+    const marginOf = ({ first }: Series) => leastMarginIn(this.stated, first);
+    const [tightest] = this.waiting.filter(isAffordable).sort((a, b) => marginOf(a) - marginOf(b));
+    if (tightest === undefined || this.limit?.hasOneSeed) return;
+    await this.repeat(tightest, workOf(tightest.first) > MOST_WORK.ofAllSeeds ? 2 : 3);
+  }
+
+  private async repeat(
+    { stage, first, again }: Series,
+    leastSeeds = 1,
+  ): Promise<readonly Sample[]> {
+    const found = await typicalRuns({ ...this.stated, leastSeeds }, first, (seed) =>
+      this.hasEnded ? null : this.conduct(stage, again, seed),
+    );
+    this.close.push(...found.close);
+    return found.samples;
+  }
+
+  private async conduct(
+    stage: Stage,
+    planned: readonly Planned[],
+    seed: number,
+  ): Promise<Sample[]> {
+    const experiments = planned.map((each) => ({ ...each, seed }));
+    const samples = await conduct(this.simulator, experiments);
+    for (const [i, sample] of samples.entries()) this.record(stage, planned[i]!.position, sample);
+    return samples;
+  }
+
+  /** At a limit, one run that fails decides. */
+  private get hasEnded(): boolean {
+    return this.all.some((each) => this.limit?.fails(each));
+  }
+}
+
+function workOf(samples: readonly Sample[]): number {
+  return sumOf(samples, ({ result }) => result.work ?? 0);
+}
