@@ -90,7 +90,8 @@ function describeShrinking(
   const unit = figures.cloud === 'own' ? 'CPU' : 'vCPU';
   const rating =
     speedup > 1 + SAME_SPEED
-      ? `, if each ${unit} does ${significant(speedup, 2)} times the work of today’s; test that first`
+      ? `, if each ${unit} does ${significant(speedup, 2)} times the work of today’s; ` +
+        'test that first'
       : '';
   return (
     ` Its ${counted(vcpus, unit)} will be ${formatPercent(cpuUtilization)} busy, against ` +
