@@ -100,10 +100,12 @@ const size: Law = async (choices, prepare) => {
     slo: [`latency.p99 < ${oneOf(choices, [6, 20])}ms`],
     size: { instances: ['m7g.medium', 'm7g.large', 'm7g.xlarge'], disks: ['gp3'], growth_days: 0 },
   });
-  const { recommended, winner, codedWarnings = [] } = await findSize(run, simulator);
+  const { recommended, winner } = await findSize(run, simulator);
   if (!winner) return failedChecks(finished(simulate(run))).length > 0 ? [] : ['no winner'];
-  const isUncertain = !recommended && codedWarnings.some(({ code }) => code === 'within-noise');
-  const written = await prepare((recommended ?? winner).scenario);
+  const chosen = recommended ?? winner;
+  // The answer itself says that another seed may miss such a limit.
+  const isUncertain = chosen.confirmation.withinNoise.length > 0;
+  const written = await prepare(chosen.scenario);
   return isUncertain ? [] : failedChecks(await decided(written.run, prepare, { seed: 50 }));
 };
 

@@ -1,7 +1,6 @@
 /** The search for a machine, through `size` and `compare`, on a simulator made of formulas. */
 import { describe, expect, test } from 'vitest';
 import { compareDesigns, findSize } from '../../src/index.ts';
-import { searchMachine } from '../../src/studies/choose/common/machine-search.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 
@@ -17,32 +16,6 @@ const SINGLE = { designs: ['single'], availability: false, scaling: false };
 
 const eventsIn = ({ codedWarnings = [] }) =>
   codedWarnings.flatMap(({ code, text }) => (code === 'deciding-event' ? text : [])).join();
-
-test.each([0, 1, 17, 38])(
-  'a search finds machine %d of 40 with a wrong estimate',
-  async (least) => {
-    const passed = new Set();
-    let highestFailed = -1;
-    const machines = Array.from({ length: 40 }, (_, size) => ({ size }));
-    const search = {
-      standing() {
-        const left = machines.slice(highestFailed + 1);
-        const best = left.find((each) => passed.has(each));
-        const rivals = left.filter(({ size }) => size < (best?.size ?? Infinity));
-        return { best, rivals, favourite: rivals[0] };
-      },
-      async tryOut(machine) {
-        if (machine.size >= least - 1) passed.add(machine);
-        else highestFailed = machine.size;
-        return passed.has(machine);
-      },
-      async confirm({ size }) {
-        if (size < least) highestFailed = size;
-      },
-    };
-    expect(await searchMachine(search, 16)).toEqual({ best: machines[least], rivals: [] });
-  },
-);
 
 test.each([
   [0.004, 0.5],

@@ -10,7 +10,7 @@ import { impliedBy } from '../../src/studies/review/implied.ts';
 import { findHealthyMiss } from '../../src/studies/review/recovery/surviving-run.ts';
 import { withPeaks } from '../../src/studies/review/recovery/survivors.ts';
 import { review } from '../../src/studies/review/review.ts';
-import { findNoise, verdictOf } from '../../src/studies/review/verdict.ts';
+import { verdictOf } from '../../src/studies/review/verdict.ts';
 import { missedOf } from '../../src/studies/verdicts/judge.ts';
 
 const SCREEN = { depth: 'screen', seed: 1, recovery: false } as const;
@@ -215,17 +215,6 @@ test.each([
   );
   const found = await review(run, CONFIRM, simulator);
   expect(missedOf(found.review.checks)).toMatchObject([{ text: 'servers.pg1.oom_kills == 0' }]);
-});
-
-test('a pass within the noise meets the requirements, but is named', async () => {
-  const found = await review(loaded(), CONFIRM, localSimulator());
-  const verdictWith = (...lefts: number[]) => {
-    const results = lefts.map((left) => ({ text: 'a < 10', left, right: 10, holds: left < 10 }));
-    const close = { ...found.review, close: [results] };
-    return [verdictOf(close, USUAL).status, findNoise(close)];
-  };
-  expect(verdictWith(9, 9.1)).toEqual(['meets', null]);
-  expect(verdictWith(9, 11, 9.1)).toEqual(['meets', expect.stringContaining('a < 10')]);
 });
 
 test('a search measures its workload with the slowest synchronous standby', async () => {

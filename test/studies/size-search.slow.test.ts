@@ -252,20 +252,12 @@ describe('confirmation', () => {
     expect(sizing.warnings.join()).toMatch(/on m7g.medium.*fails amid its checkpoints/);
   });
 
-  test('takes the majority of seeds, but recommends no pass within the noise', async () => {
+  test('takes the majority of seeds as `compare` does, and says that it is close', async () => {
     const factor = (run, seed) => (isSmallest(run) ? [2.4, 2.3, 2.6][seed - 1] : 1);
     const sizing = await search({ slo: 'latency.p99 < 5ms' }, { demands, factor });
-    expect(sizing.winner.choice.instance).toBe('m7g.medium');
-    expect(sizing.winner.confirmation.seeds).toEqual([1, 2, 3]);
-    expect(sizing.recommended.choice.instance).toBe('m7g.large');
+    expect(sizing.recommended.choice.instance).toBe('m7g.medium');
+    expect(sizing.recommended.confirmation.seeds).toEqual([1, 2, 3]);
     expect(textOf(sizing)).toContain('latency.p99 < 5ms is within the noise');
-  });
-
-  test('warns of a pass within the noise if there is no other candidate', async () => {
-    const factor = (run, seed) => (isSmallest(run) ? [2.4, 2.3, 2.6][seed - 1] : 1);
-    const size = '{instances: [m7g.medium], disks: [gp3]}';
-    const sizing = await search({ slo: 'latency.p99 < 5ms', size }, { demands, factor });
-    expect(sizing.winner.choice.instance).toBe('m7g.medium');
     expect(sizing.codedWarnings).toContainEqual(
       expect.objectContaining({ code: 'within-noise', check: 'latency.p99 < 5ms' }),
     );

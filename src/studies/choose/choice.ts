@@ -55,12 +55,11 @@ export interface LoadFigures {
  * Why a candidate is not recommended:
  *
  * - `margin`: it is too busy or misses a requirement, today or later, or is predicted to;
- * - `noise`: its margin is within the differences between seeds;
  * - `burstable`: it spends too many CPU credits over the day;
  * - `disk`: its disk is full before the end of `growth_days`.
  */
 export interface Objection {
-  readonly kind: 'margin' | 'noise' | 'burstable' | 'disk';
+  readonly kind: 'margin' | 'burstable' | 'disk';
   readonly text: string;
   /** The checks that it missed, which `text` quotes. */
   readonly missed: readonly ComparisonResult[];

@@ -7,13 +7,11 @@ import { allowedUtilization, excessesOver } from '../review/margin.ts';
 import type { Review } from '../review/result.ts';
 import { overloadOf, verdictOf } from '../review/verdict.ts';
 import { type Judgement, missedOf, undecided, undecidedOf } from '../verdicts/judge.ts';
-import { shortfallOf } from '../verdicts/noise.ts';
+import { worstShortfall } from '../verdicts/noise.ts';
 import { type Outcome, UNPRICED } from './candidate.ts';
 import { hasOwnPace, SUSTAINED } from './implied.ts';
+import { type Evidence, meaningOf } from './next.ts';
 import type { Plan } from './plan.ts';
-
-/** A confirmation may lengthen a window, which moves its utilization by less than this factor. */
-export const NEAR_MARGIN = 1.1;
 
 export interface Judged {
   /** The stated and the implied checks. A screening has only those that it can decide. */
@@ -72,24 +70,36 @@ function withoutDrill(check: Judgement): Judgement {
   return { ...check, reason: MISSING_EVIDENCE[lacks], outOfScope: true };
 }
 
-/**
- * Returns null for a screening that a confirmation may yet pass: it misses no implied check, and
- * no stated one by more than the factor `tolerance`. Checks that are `waived` may stay undecided.
- */
+type JudgedReview = Judged & { readonly review: Review };
+
+/** A stated margin is among the checks, and counts even without `needsMargin`. */
+export function evidenceIn(
+  { margin }: Plan,
+  { review, checks, marginChecks }: JudgedReview,
+  needsMargin = false,
+): Evidence {
+  const missed = missedOf(checks);
+  return {
+    depth: review.depth,
+    isOverloaded: missed.some((each) => each.text === SUSTAINED || review.implied.includes(each)),
+    missed,
+    excess: needsMargin || margin.isStated ? worstShortfall(marginChecks) : 0,
+    isOpen: undecidedOf(checks).length > 0,
+  };
+}
+
+/** Returns null for a screening that may yet pass. Checks that are waived may stay undecided. */
 export function outcomeIn(
-  { slo }: Plan,
-  { review, checks }: Judged & { readonly review: Review },
-  tolerance: number,
+  plan: Plan,
+  reviewed: JudgedReview,
+  nearMiss: number,
   isWaived: (check: Judgement) => boolean = () => false,
 ): Outcome | null {
-  const missed = missedOf(checks);
-  const isNear = (check: Judgement) =>
-    slo.some(({ text }) => text === check.text)
-      ? shortfallOf(check) <= tolerance
-      : shortfallOf(check) <= NEAR_MARGIN && !review.implied.includes(check);
-  if (review.depth === 'screen' && missed.every(isNear)) return null;
-  if (missed.length > 0) return { status: 'failed', reason: 'misses', unmet: missed };
+  const { review, checks } = reviewed;
   const [open] = undecidedOf(checks).filter((each) => !isWaived(each));
+  const meaning = meaningOf({ ...evidenceIn(plan, reviewed), isOpen: !!open }, nearMiss);
+  if (meaning === 'missed') return { status: 'failed', reason: 'misses', unmet: missedOf(checks) };
+  if (review.depth === 'screen') return null;
   if (open) return { status: 'undecided', reason: `${open.text} is undecided`, unmet: [open] };
   return review.monthly === null ? UNPRICED : { status: 'passed', reason: null };
 }

@@ -1,13 +1,22 @@
-/** Asks for the reviews that `standing.ts` needs, until it can name the cheapest candidate. */
+/** Gives `next.ts` the listed candidates of `size` or of an open entry, and reviews its picks. */
 
 import { requirementsOf } from '../../run/requirements.ts';
 import { type Judgement, missedOf } from '../verdicts/judge.ts';
 import { largestOf, obstaclesIn } from './bounds.ts';
 import type { Candidate } from './candidate.ts';
 import { topologyOf } from './choice.ts';
-import { type Standing, searchMachine } from './common/machine-search.ts';
+import { byCost } from './costs.ts';
+import { favouriteOf } from './forecasts.ts';
 import { isLikely } from './judged.ts';
-import { cheapestOf, type MarginGoal, outcomeOf, type Search, standingOf } from './standing.ts';
+import { type Candidates, type Chosen, choose } from './next.ts';
+import {
+  cheapestOf,
+  type MarginGoal,
+  narrowDown,
+  outcomeOf,
+  type Search,
+  trialsOf,
+} from './standing.ts';
 
 /** A search gives up after this many confirmations, or this many tests of the margin. */
 export const MOST_CONFIRMATIONS = 24;
@@ -30,32 +39,30 @@ export async function searchCheapest(search: Search): Promise<void> {
 export function searchCandidates(
   search: Search,
   goal: MarginGoal | null,
-): Promise<Standing<Candidate>> {
+): Promise<Chosen<Candidate>> {
   const { today, ruledOut } = search;
-  const standing = () => {
-    const found = standingOf(search, goal);
-    // Later forecasts may differ a little, and must not reopen these.
-    for (const [each, reason] of found.pruned) ruledOut.set(each, { status: 'pruned', reason });
-    for (const [each, objection] of found.objections) goal?.objections.set(each, objection);
-    return found;
-  };
-  const tryOut = async (candidate: Candidate) => {
-    await (goal?.later ?? today).ask([candidate], 'screen');
-    return standingOf({ ...search, candidates: [candidate] }, goal).best === candidate;
-  };
-
+  const deciding = goal?.later ?? today;
+  const isGuided = goal !== null && !today.isExhaustive;
+  const listed = (rivals: readonly Candidate[]): Candidates<Candidate> => ({
+    rank: (some) => byCost(today, some),
+    rivals: () => ({
+      rivals,
+      favourite: isGuided ? favouriteOf(today.plan, deciding.forecasts, rivals) : rivals[0],
+    }),
+    mostTries: isGuided ? MOST_MARGIN_RUNS : Infinity,
+  });
   let confirmations = 0;
-  const confirm = async (candidate: Candidate) => {
-    if (outcomeOf(search, candidate) !== null) return;
-    if (confirmations >= MOST_CONFIRMATIONS) {
+  return choose(
+    () => [listed(narrowDown(search, goal)), trialsOf(search, goal)],
+    async (candidate, depth) => {
+      if (depth === 'screen') return deciding.ask([candidate], depth);
       const reason = 'the search stopped before it reached this candidate';
-      return void ruledOut.set(candidate, { status: 'undecided', reason });
-    }
-    await confirmOpen(search, [candidate]);
-    if (!(await ruleOutRelatives(search, candidate))) confirmations++;
-  };
-  const mostTries = goal && !today.isExhaustive ? MOST_MARGIN_RUNS : Infinity;
-  return searchMachine({ standing, tryOut, confirm }, mostTries);
+      if (confirmations >= MOST_CONFIRMATIONS)
+        return void ruledOut.set(candidate, { status: 'undecided', reason });
+      await confirmOpen(search, [candidate]);
+      if (!(await ruleOutRelatives(search, candidate))) confirmations++;
+    },
+  );
 }
 
 /** Screens the open ones of `candidates`, and confirms those that this leaves open. */

@@ -1,19 +1,17 @@
-/** Chooses among candidates by the reviews so far. It runs nothing and changes nothing. */
+/** Tells what the reviews so far show about each listed candidate. It runs nothing. */
 
 import { formatPercent } from '../../kernel/format.ts';
 import { peakTarget, ROUNDING } from '../review/margin.ts';
-import { findNoise } from '../review/verdict.ts';
 import { missedOf } from '../verdicts/judge.ts';
-import { NEAR_MISS, shortfallOf } from '../verdicts/noise.ts';
+import { NEAR_MISS } from '../verdicts/noise.ts';
 import { findExcess, findSharedFailure, leastUses } from './bounds.ts';
 import { type Candidate, type Outcome, setupOf } from './candidate.ts';
 import type { Objection } from './choice.ts';
-import type { Standing } from './common/machine-search.ts';
 import { unsuitability } from './common/suitability.ts';
 import { byCost } from './costs.ts';
 import { hostingFor } from './current.ts';
-import { favouriteOf } from './forecasts.ts';
-import { isLikely, NEAR_MARGIN, outcomeIn } from './judged.ts';
+import { evidenceIn, isLikely, outcomeIn } from './judged.ts';
+import { isThin, type Trial } from './next.ts';
 import type { Plan } from './plan.ts';
 import type { Reviewed, Reviews } from './reviews.ts';
 import { daysUntilFull } from './volumes.ts';
@@ -59,32 +57,36 @@ export function cheapestOf(search: Search): Candidate | undefined {
   return byCost(search.today, passed)[0];
 }
 
-/** The state of a search, with the cheaper candidates that it passes over. */
-export interface Choosing extends Standing<Candidate> {
-  readonly pruned: ReadonlyMap<Candidate, string>;
-  readonly objections: ReadonlyMap<Candidate, Objection>;
+/** Without a goal, a candidate only has to meet the requirements today. */
+export function trialsOf(search: Search, goal: MarginGoal | null): Trial<Candidate>[] {
+  const { today } = search;
+  return [...(goal?.later ?? today).done].map(([candidate, later]) => {
+    const evidence = evidenceIn(today.plan, today.done.get(candidate) ?? later, goal !== null);
+    const isRuledOut =
+      !isAlive(search, candidate) || (goal !== null && !!objectionTo(today, goal, candidate));
+    const isWaived = outcomeOf(search, candidate)?.status === 'passed';
+    return { ...evidence, candidate, isRuledOut, isOpen: evidence.isOpen && !isWaived };
+  });
 }
 
-/** Without a goal, a candidate only has to meet the requirements today. */
-export function standingOf(search: Search, goal: MarginGoal | null): Choosing {
-  const { today, candidates } = search;
-  const deciding = goal?.later ?? today;
-  const [pruned, objections] = [new Map<Candidate, string>(), new Map<Candidate, Objection>()];
+/**
+ * Returns the untried candidates that are cheaper than any that may pass, and records why the others
+ * are out. Later forecasts may differ a little, and must not reopen those.
+ */
+export function narrowDown(search: Search, goal: MarginGoal | null): Candidate[] {
+  const { today, candidates, ruledOut } = search;
   const rivals: Candidate[] = [];
   const left = candidates.filter((each) => isAlive(search, each) && !goal?.objections.has(each));
-  const best = byCost(today, left).find((each) => {
-    const hasRun = deciding.done.has(each);
-    const bound = hasRun || today.done.has(each) ? null : findBound(today, each);
-    const objection = bound === null && goal && objectionTo(today, goal, each);
-    if (bound !== null) pruned.set(each, bound);
-    else if (objection) objections.set(each, objection);
-    else if (hasRun) return true;
+  for (const each of byCost(today, left)) {
+    const hasRun = (goal?.later ?? today).done.has(each);
+    const reason = hasRun || today.done.has(each) ? null : findBound(today, each);
+    const objection = reason === null && goal && objectionTo(today, goal, each);
+    if (reason !== null) ruledOut.set(each, { status: 'pruned', reason });
+    else if (objection) goal.objections.set(each, objection);
+    else if (hasRun) break;
     else rivals.push(each);
-    return false;
-  });
-  const isGuided = goal !== null && !today.isExhaustive;
-  const favourite = isGuided ? favouriteOf(today.plan, deciding.forecasts, rivals) : rivals[0];
-  return { best, rivals, favourite, pruned, objections };
+  }
+  return rivals;
 }
 
 /** Says why a candidate would be overloaded, or would repeat a relative's clear failure. */
@@ -105,8 +107,7 @@ function findBound(today: Reviews, candidate: Candidate): string | null {
 
 /** Says why a candidate is known to lack the margin; null if it has it, or may. */
 function objectionTo(today: Reviews, goal: MarginGoal, candidate: Candidate): Objection | null {
-  const { plan } = today;
-  const unfit = findUnfitness(plan, candidate, goal.days);
+  const unfit = goal.objections.get(candidate) ?? findUnfitness(today.plan, candidate, goal.days);
   if (unfit) return unfit;
   for (const reviews of new Set([today, goal.later])) {
     const found = findLack(reviews, candidate, reviews !== today);
@@ -122,18 +123,14 @@ function findLack(reviews: Reviews, candidate: Candidate, isLater: boolean): Obj
   const lack = (text: string | null | undefined): Objection | null =>
     text ? { kind: 'margin', text, missed: [] } : null;
   const missesOf = ({ checks }: Reviewed) => (isLater ? missedOf(checks) : []);
-  const excessesIn = ({ marginChecks, review }: Reviewed) =>
-    missedOf(marginChecks).filter(
-      (each) => isLater || review.depth === 'confirm' || shortfallOf(each) > NEAR_MARGIN,
-    );
+  const excessesIn = (each: Reviewed) =>
+    isLater || isThin(evidenceIn(plan, each, true)) ? missedOf(each.marginChecks) : [];
   const reviewed = reviews.done.get(candidate);
   if (reviewed) {
     const { excess, marginChecks, review } = reviewed;
     const missed = missesOf(reviewed);
     const text = `it misses ${missed.map((each) => each.text).join(' and ')}`;
     if (missed.length > 0) return { kind: 'margin', text, missed };
-    const noise = findNoise(review);
-    if (noise !== null) return { kind: 'noise', text: noise, missed: [] };
     const allowed = formatPercent(missedOf(marginChecks)[0]?.right ?? plan.margin.cpu);
     const open = plan.current.openEntry?.servers;
     const cpus = review.machines.filter(({ server }) => open?.includes(server) ?? true);

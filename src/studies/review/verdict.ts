@@ -2,7 +2,6 @@
 
 import { formatPercent } from '../../kernel/format.ts';
 import { type Judgement, missedOf, undecidedOf } from '../verdicts/judge.ts';
-import { isWithinNoise } from '../verdicts/noise.ts';
 import { describeUnmeasured } from './figures.ts';
 import { excessesOver, isSaturated, type Margin } from './margin.ts';
 import type { Review } from './result.ts';
@@ -28,16 +27,6 @@ export function verdictOf(review: Review, margin: Margin | null): Verdict {
     review.depth === 'screen' ? 'it was only screened' : describeUnmeasured(review.groups);
   if (open === null || verdict.status !== 'meets') return verdict;
   return { ...verdict, status: 'undecided', reason: `undecided: ${open}` };
-}
-
-/** Names the limits that another seed may decide otherwise; null if there are none. */
-export function findNoise({ close }: Pick<Review, 'close'>): string | null {
-  const noisy = close
-    .filter(isWithinNoise)
-    .flat()
-    .filter(({ undecided }) => !undecided);
-  const texts = [...new Set(noisy.map((each) => each.text))].join(' and ');
-  return texts === '' ? null : `its margin on ${texts} is within the noise between seeds`;
 }
 
 /** Returns why the servers do not carry the load; null if they do. */

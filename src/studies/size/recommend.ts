@@ -26,8 +26,8 @@ export async function recommend(search: Search, earlier?: Advice): Promise<Advic
   const growthProblem = earlier ? earlier.growthProblem : await problemOf(search, days, tables);
   const advise = async (own: number, later: Reviews): Promise<Advice> => {
     const goal = { days: own, later, objections: new Map() };
-    const { best, rivals } = await searchCandidates(search, goal);
-    return { ...goal, candidate: best, gaveUp: rivals.length > 0, growthProblem };
+    const { chosen, gaveUp } = await searchCandidates(search, goal);
+    return { ...goal, candidate: chosen, gaveUp, growthProblem };
   };
   if (earlier) return advise(earlier.days, earlier.later);
 

@@ -98,15 +98,9 @@ export async function findSize(
   onStep('screening', { until: 0.9, runs });
   await searchCheapest(search);
   const cheapest = cheapestOf(search);
-  if (!cheapest) {
-    // The nearest miss is reported with its loss and downtime, like a winner.
-    const sized = candidates.map((each) => sizedCandidate(search, each));
-    const miss = nearestMissOf(sized, blockedByFaults(today));
-    await today.ask(
-      candidates.filter((_, i) => sized[i] === miss),
-      'fail',
-    );
-  }
+  // The nearest miss is reported with its loss and downtime, like a winner.
+  const miss = cheapest ? undefined : nearestMissOf(search);
+  if (miss) await today.ask([miss], 'fail');
   const advice = cheapest && !isPoorMatch(matchField(run.scenario)) ? await adviceOf(search) : null;
   // A candidate that was only screened must not pass without its drill.
   const screened = openOf(search).filter((each) => today.done.has(each));
@@ -187,7 +181,8 @@ async function resultOf(run: Run, search: Search, advice: Advice | null): Promis
     ({ status, checks }) => status !== 'failed' && undecidedOf(checks)[0],
   );
   const blocked = best ? [] : blockedByFaults(today);
-  const nearestMiss = best || isUndecided ? null : nearestMissOf(candidates, blocked);
+  const miss = best || isUndecided ? undefined : nearestMissOf(search);
+  const nearestMiss = miss ? sizedOf(miss) : null;
   const center = lead ? sizedOf(lead) : nearestMiss;
   const runnersUp = center ? runnersUpOf(candidates, center) : [];
   // A machine that fails through a job or a vacuum is no close call, however alike its CPU is.

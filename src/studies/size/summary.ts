@@ -4,17 +4,18 @@ import { serverConfidence } from '../../run/confidence.ts';
 import { requirementOf, requirementsOf } from '../../run/requirements.ts';
 import { type Candidate, setupOf } from '../choose/candidate.ts';
 import type { Objection, SearchRequirement, Status } from '../choose/choice.ts';
+import { byCost } from '../choose/costs.ts';
 import { SUSTAINED } from '../choose/implied.ts';
 import { labelOf } from '../choose/labels.ts';
+import { nearestOf } from '../choose/next.ts';
 import type { Plan } from '../choose/plan.ts';
 import type { Reviews } from '../choose/reviews.ts';
-import { isListed, outcomeOf, type Search } from '../choose/standing.ts';
+import { isListed, outcomeOf, type Search, trialsOf } from '../choose/standing.ts';
 import { daysUntilFull } from '../choose/volumes.ts';
 import { sumOf } from '../estimate/demand.ts';
 import { p99Of } from '../review/latency.ts';
 import { judgeLoad } from '../review/load.ts';
 import { isAboutFailure, isSteady, missedOf } from '../verdicts/judge.ts';
-import { worstShortfall } from '../verdicts/noise.ts';
 import { bottleneck, withWriteBack } from '../verdicts/utilization.ts';
 import { shoppingList, winnerScenario } from './describe.ts';
 import { confirmationOf, loadFigures, longestIn } from './figures.ts';
@@ -166,23 +167,20 @@ export function blockedByFaults({ plan, done }: Reviews): string[] {
 const costOf = ({ load, fixedMonthly }: SizedCandidate) =>
   load?.monthly ?? fixedMonthly ?? Number.MAX_VALUE;
 
-/**
- * Prefers fewer missed checks, then the smallest miss, then the lowest cost. The size of a miss
- * does not count for the `blocked` checks, since the faults decide it.
- */
-export function nearestMissOf(
-  all: readonly SizedCandidate[],
-  blocked: readonly string[],
-): SizedCandidate | null {
-  const missed = ({ checks }: SizedCandidate) => missedOf(checks).length;
-  const shortfall = ({ checks, run }: SizedCandidate) => {
-    const own = checks.filter(({ text }) => run === 'screening' || !blocked.includes(text));
-    return Math.min(worstShortfall(missedOf(own)), 1e300);
-  };
-  const failed = all.filter(({ status }) => status === 'failed');
-  const order = (a: SizedCandidate, b: SizedCandidate) =>
-    missed(a) - missed(b) || shortfall(a) - shortfall(b) || costOf(a) - costOf(b);
-  return failed.sort(order)[0] ?? null;
+/** The size of a miss does not count for the checks that the faults decide. */
+export function nearestMissOf(search: Search): Candidate | undefined {
+  const blocked = blockedByFaults(search.today);
+  const failed = trialsOf(search, null).filter(
+    ({ candidate }) => sizedCandidate(search, candidate).status === 'failed',
+  );
+  const levelled = failed.map((trial) => {
+    const isBlocked = (text: string) => trial.depth === 'confirm' && blocked.includes(text);
+    const missed = trial.missed.map((each) =>
+      isBlocked(each.text) ? { ...each, left: 1, right: 1 } : each,
+    );
+    return { ...trial, missed };
+  });
+  return nearestOf((some) => byCost(search.today, some), levelled, true);
 }
 
 /** The losers nearest in cost on each side, and the cheapest that passed of each storage kind. */

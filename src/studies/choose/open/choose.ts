@@ -19,14 +19,16 @@ import { isSteady, missedOf } from '../../verdicts/judge.ts';
 import { type Candidate, candidatesOf } from '../candidate.ts';
 import type { Choice } from '../choice.ts';
 import { suitableTypes } from '../common/suitability.ts';
+import { byCost } from '../costs.ts';
 import { type Current, choiceAsWritten, hardwareFor } from '../current.ts';
 import { candidateTypes, findTypes } from '../instance-types.ts';
 import { hardwareLabel } from '../labels.ts';
+import { nearestOf } from '../next.ts';
 import { GROWTH_DAYS, offersOn } from '../offers.ts';
 import { type Plan, planSearch } from '../plan.ts';
 import { Reviews } from '../reviews.ts';
 import { searchCandidates } from '../search.ts';
-import { type MarginGoal, outcomeOf, type Search } from '../standing.ts';
+import { type MarginGoal, outcomeOf, type Search, trialsOf } from '../standing.ts';
 import { openEntryOf } from './entry.ts';
 
 export interface OpenHardwareOptions {
@@ -65,8 +67,8 @@ export async function chooseOpenHardware(
     ruledOut: new Map(),
   };
   const goal: MarginGoal = { days: 0, later: search.today, objections: new Map() };
-  const { best, rivals } = await searchCandidates(search, goal);
-  const taken = best ?? costliestJudged(search, goal);
+  const { chosen: best, gaveUp } = await searchCandidates(search, goal);
+  const taken = best ?? nearestJudged(search, goal);
   if (taken === undefined) {
     const why = 'no listed machine has more memory than shared_buffers; lower or remove that';
     throw new CannotStudy([run.locate({ path: ['size', 'hardware'], why })]);
@@ -80,7 +82,7 @@ export async function chooseOpenHardware(
     label: hardwareLabel(taken.choice, plan.current),
     changes: Object.fromEntries(differences(run.values, chosen.values)),
     shortfall: best ? null : describeShortfall(search, goal, taken),
-    gaveUp: rivals.length > 0,
+    gaveUp,
   };
   return { run: chosen, choice };
 }
@@ -146,25 +148,21 @@ function openChoices({ scenario, values }: Run, current: Current, entry: OpenEnt
 }
 
 /**
- * Returns the costliest machine that ran, or else the costliest that was listed, with the cheapest
+ * Returns the nearest machine that ran, or else the costliest that was listed, with the cheapest
  * volume on which it falls short in the same way.
  */
-function costliestJudged(search: Search, goal: MarginGoal): Candidate | undefined {
+function nearestJudged(search: Search, goal: MarginGoal): Candidate | undefined {
   const judged = search.candidates.filter(
     (each) => goal.objections.has(each) || outcomeOf(search, each),
   );
-  const costliest =
-    judged.findLast((each) => search.today.done.has(each)) ??
+  const nearest =
+    nearestOf((some) => byCost(search.today, some), trialsOf(search, goal), true) ??
     judged.findLast(({ fixed }) => fixed !== null) ??
     judged[0];
   const kindOf = (each: Candidate) => describeShortfall(search, goal, each).replace(/\d+%/, '');
-  return (
-    costliest &&
-    judged.find(
-      (each) =>
-        each.choice.instance === costliest.choice.instance && kindOf(each) === kindOf(costliest),
-    )
-  );
+  const isAlike = (each: Candidate) =>
+    each.choice.instance === nearest?.choice.instance && kindOf(each) === kindOf(nearest);
+  return judged.find(isAlike);
 }
 
 function describeShortfall(search: Search, goal: MarginGoal, candidate: Candidate): string {

@@ -7,6 +7,7 @@ import type { DiskChoice } from '../../choose/choice.ts';
 import { type PricedMachine, rankMachines } from '../../choose/common/ranking.ts';
 import { suitableTypes } from '../../choose/common/suitability.ts';
 import { speedOf } from '../../choose/instance-types.ts';
+import { SAME_SHORTFALL } from '../../choose/next.ts';
 import type { Offer } from '../../choose/offers.ts';
 import { offersOn } from '../../choose/offers.ts';
 import { neededBytes, plain } from '../../choose/volumes.ts';
@@ -18,9 +19,6 @@ import { cpuBound, DiskBound, hasNoMore, LatencyBound, priceBound } from './boun
 import { findSlowRecovery } from './recovery-time.ts';
 import { requiredLosses } from './required-losses.ts';
 import { coordinatorOn, type DesignOffer, sizeRoles } from './roles.ts';
-
-/** Shortfalls within this factor count as equal, so that the price decides. */
-const NEAR = 1.05;
 
 /** The state of one search for the cheapest offer. */
 interface Search {
@@ -183,7 +181,7 @@ export function nearestOf(all: readonly Appraisal[]): Appraisal | null {
   const distanceOf = ({ shortfall }: Appraisal) =>
     shortfall === null ? 0 : shortfall.kind === 'latency' ? 0.5 : shortfall.factor;
   const least = Math.min(...all.map(distanceOf));
-  const near = all.filter((each) => distanceOf(each) <= NEAR * least);
+  const near = all.filter((each) => distanceOf(each) <= SAME_SHORTFALL * least);
   if (near.length < 2) return near[0] ?? null;
   return rankMachines(near.map(priced), priceOf)[0] ?? null;
 }

@@ -1,7 +1,8 @@
 /** Gives the search for a machine the offers of a design, and has the review judge each pick. */
 
 import type { Run } from '../../../scenario/variants.ts';
-import { type Machines, searchMachine } from '../../choose/common/machine-search.ts';
+import { choose, nearestOf } from '../../choose/next.ts';
+import type { Offer } from '../../choose/offers.ts';
 import { deriveOrThrow, readingOf } from '../../experiments/executor.ts';
 import { TRANSACTION_PROFILES } from '../../experiments/instruments/transactions.ts';
 import { situationAfter } from '../../review/after-loss.ts';
@@ -10,60 +11,72 @@ import { type Runs, review } from '../../review/review.ts';
 import { longerWarmup } from '../../shortcuts/window.ts';
 import type { Simulator } from '../../simulator.ts';
 import type { Basis } from '../basis/basis.ts';
-import { orderOf, type Priced } from './appraisal.ts';
+import { type Need, orderOf, type Priced } from './appraisal.ts';
 import { workerConnectionSeconds } from './connections.ts';
 import { expectedReview } from './expected-review.ts';
-import { isInconclusive, nearestTrial, standingOf, trialsIn } from './next-try.ts';
+import { offersLeft } from './offers-left.ts';
 import { designRun } from './outline.ts';
 import { findSlowRecovery } from './recovery-time.ts';
 import { requiredLosses } from './required-losses.ts';
-import { type Confirmed, hasMargin, type Trial, trialOf } from './trial.ts';
-
-/** The estimator is fitted to the built-in workloads, so they need fewer runs than a user's own. */
-const MOST_TRIALS = { builtIn: 4, own: 8 };
+import { type Confirmed, evidenceOf, hasMargin, type Trial, trialOf } from './trial.ts';
 
 /** Reviews one offer. Each call reuses the runs of the last. */
 type Reviewer = (depth: ReviewOptions['depth']) => Promise<Trial>;
 
-/** Throws `CannotStudy` and `CannotWire`. */
+/** For offers that are not bought as they are listed. */
+export interface Maker {
+  /** Returns plain data that is the same for offers that give the same machine. */
+  specify(need: Need, offer: Offer): unknown;
+  build(candidate: Priced): Promise<Priced>;
+}
+
+const AS_LISTED: Maker = {
+  specify: (_, offer) => offer,
+  build: async (candidate) => candidate,
+};
+
+/** Searches from `chosen` on, and keeps the nearest offer if none passes. Throws `CannotStudy`. */
 export async function confirmOffer(
   chosen: Priced,
   basis: Basis,
   simulator: Simulator,
+  maker = AS_LISTED,
 ): Promise<Confirmed> {
   // If the first machine meets the RTO, so must every one that replaces it.
   const isRecoveryJudged = findSlowRecovery(chosen) === null;
   const first = { ...chosen, need: { ...chosen.need, isRecoveryJudged } };
-  const history: Trial[] = [];
+  const trials = new Map<Priced, Trial>();
   const reviewers = new Map<Priced, Reviewer>();
-  const reviewerOf = (offer: Priced): Reviewer =>
-    reviewers.getOrInsertComputed(offer, () =>
-      reviewerFor(offer, basis, simulator, history[0]?.runs),
-    );
-  const confirm = async (offer: Priced): Promise<Trial> => {
-    const known = history.findLast(({ expected }) => expected === offer);
-    if (known?.review.depth === 'confirm') return known;
-    const trial = await reviewerOf(offer)('confirm');
-    history.push(trial);
+  let latest: Trial | undefined;
+  const reviewed = async (candidate: Priced, depth: ReviewOptions['depth']): Promise<Trial> => {
+    const earlier = trials.get(candidate);
+    if (earlier?.review.depth === 'confirm') return earlier;
+    if (!earlier) {
+      const offer = { candidate, expected: await maker.build(candidate) };
+      reviewers.set(candidate, reviewerFor(offer, basis, simulator, trials.get(first)?.runs));
+    }
+    const trial = await reviewers.get(candidate)!(depth);
+    // A confirmation of a pass says nothing new about other offers.
+    if (!earlier || !hasMargin(earlier) || !hasMargin(trial)) latest = trial;
+    trials.set(candidate, trial);
     return trial;
   };
-  const machines: Machines<Priced> = {
-    standing: () => standingOf(first, history, basis.isBuiltIn),
-    async tryOut(offer) {
-      const screened = await reviewerOf(offer)('screen');
-      if (isInconclusive(screened, history)) return hasMargin(await confirm(offer));
-      history.push(screened);
-      return hasMargin(screened);
-    },
-    confirm: async (offer) => void (await confirm(offer)),
-  };
-  const { best } = await searchMachine(machines, MOST_TRIALS[basis.isBuiltIn ? 'builtIn' : 'own']);
-  const kept = await confirm(best ?? nearestTrial(history)?.expected ?? first);
-  return { ...kept, trials: trialsIn(history) };
+
+  const candidates = () => offersLeft({ first, trials, latest }, maker.specify, basis.isBuiltIn);
+  const shown = () => [...trials].map(([candidate, each]) => ({ candidate, ...evidenceOf(each) }));
+  const found = await choose(() => [candidates(), shown()], reviewed);
+  const kept = found.chosen ?? nearestOf(candidates().rank, shown(), false) ?? first;
+  return { ...(await reviewed(kept, 'confirm')), trials: [...trials.values()] };
 }
 
 /** `other` has the runs of another offer, whose profiles of the transactions are reused. */
-function reviewerFor(expected: Priced, basis: Basis, simulator: Simulator, other?: Runs): Reviewer {
+function reviewerFor(
+  offer: Pick<Trial, 'candidate' | 'expected'>,
+  basis: Basis,
+  simulator: Simulator,
+  other?: Runs,
+): Reviewer {
+  const { expected } = offer;
   const { need } = expected;
   const { seed, defaultLimit, everyJob: jobs } = basis;
   const built = new Map<Run, ReturnType<typeof builtOn>>();
@@ -94,7 +107,7 @@ function reviewerFor(expected: Priced, basis: Basis, simulator: Simulator, other
     const options = { ...asked, defaultLimit, known, losses, margin: need.margin };
     const reviewed = await review(run, options, simulator, earlier);
     earlier = reviewed.runs;
-    return trialOf({ expected, notes, ...reviewed }, basis);
+    return trialOf({ ...offer, notes, ...reviewed }, basis);
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { requirementOf, requirementsOf } from '../../../run/requirements.ts';
 import { eventsBehind } from '../../choose/common/deciding-events.ts';
+import { type Evidence, meaningOf } from '../../choose/next.ts';
 import {
   describeMiss,
   isAboutServing,
@@ -29,7 +30,9 @@ import { requiredLosses } from './required-losses.ts';
 
 /** An offer with its review. */
 export interface ReviewedOffer {
-  /** The estimate by which it was chosen. */
+  /** The offer as the search lists it. */
+  readonly candidate: Priced;
+  /** The estimate of the machine that was built for it. */
   readonly expected: Priced;
   readonly review: Review;
   readonly runs: Runs;
@@ -46,7 +49,7 @@ export interface Trial extends ReviewedOffer {
   readonly missed: readonly Judgement[];
   /** Whether its windows pass, but a run from a steady start misses a check or falls behind. */
   readonly isStalled: boolean;
-  /** Whether a stated check is undecided. */
+  /** Whether a screening leaves a stated check open. After that, it is reported as undecided. */
   readonly isOpen: boolean;
   /** Why it fails in a state that it must survive, although it carries the peak. */
   readonly missAfterLoss?: string | undefined;
@@ -91,7 +94,7 @@ export function trialOf(offer: ReviewedOffer, basis: Basis): Trial {
     overload,
     missed: missedOf([...stated, ...unstatedChecks(offer)]),
     isStalled,
-    isOpen: undecidedOf(stated).length > 0,
+    isOpen: review.depth === 'screen' && undecidedOf(stated).length > 0,
     events: isStalled || atPeaks.length > 0 || jobs.events.length === 0 ? events : jobs.events,
   };
   const carries = overload === null && trial.missed.length === 0;
@@ -123,11 +126,24 @@ function judgeAfterLoss(trial: Trial): Trial {
   return { ...trial, corrected, missAfterLoss };
 }
 
-/** The runs have judged the latency, so the estimate's opinion of it no longer counts. */
-export function hasMargin({ overload, missed, missAfterLoss, corrected }: Trial): boolean {
-  const { shortfall } = corrected;
-  const hasFailed = overload !== null || missed.length > 0 || missAfterLoss !== undefined;
-  return !hasFailed && (!shortfall || shortfall.kind === 'latency');
+/** The corrected estimate judges the margin, but the runs have judged the latency. */
+export function evidenceOf(trial: Trial): Evidence {
+  const { shortfall } = trial.corrected;
+  const isShort = shortfall !== null && shortfall.kind !== 'latency';
+  return {
+    depth: trial.review.depth,
+    isOverloaded: trial.overload !== null,
+    missed: trial.missed,
+    excess: isShort ? shortfall.factor : 0,
+    isOpen: trial.isOpen,
+    isRuledOut: isShort,
+    failsAfterLoss: trial.missAfterLoss !== undefined,
+    isExpected: shortfall === null,
+  };
+}
+
+export function hasMargin(trial: Trial): boolean {
+  return meaningOf(evidenceOf(trial)) === 'passed';
 }
 
 /** Returns the states that the runs of a trial have shown. */

@@ -17,11 +17,20 @@ import { findFirstLimit } from './first-limit.ts';
 import { measureNeeds } from './needs.ts';
 import { periodOf } from './period.ts';
 import { estimateRenting } from './renting.ts';
-import { appraiseOn, placeOnLargest, type Specified, specifyServer } from './server.ts';
+import {
+  appraiseOn,
+  chooseServer,
+  placeOnLargest,
+  type Specified,
+  serverMaker,
+  specifyServer,
+} from './server.ts';
 import { describeDrives, listServerLines } from './server-lines.ts';
 import { listSupportLines } from './support-lines.ts';
 
 export interface Plan {
+  /** The server that the estimator has chosen from the list, before it was specified. */
+  readonly first: Priced;
   readonly specified: Specified;
   /** The estimate on the user's machine; null without a quote. */
   readonly quoted: Priced | null;
@@ -29,10 +38,6 @@ export interface Plan {
   /** The run of the specified server, if it has had one. */
   readonly run: Confirmed | null;
 }
-
-const MOST_RUNS = 3;
-/** A target of this share of a server's CPU utilization leads to about twice its cores. */
-const AMPLE_SHARE = 0.6;
 
 /**
  * Specifies the hardware of a design. `chosen` is the design on the user's quote if there is one,
@@ -45,11 +50,13 @@ export async function planPurchase(
   const given = hasQuote(context) ? await estimateDesign(parts, context).catch(refusalOf) : null;
   const built = typeof given === 'string' ? null : given;
   const { need } = built ?? (await estimateDesign(placeOnLargest(parts), context));
-  const specified = await specifyServer(need, context);
+  const first = await chooseServer(need, context);
+  const chosen = await serverMaker(context).build(first);
+  const specified = { server: specifyServer(first, context), chosen };
   const quoted =
     given === null ? null : (built ?? (await appraiseOn(parts.design.hosting, need, context)));
-  const renting = await estimateRenting(quoted ?? specified.chosen, context);
-  return { chosen: given ?? specified.chosen, plan: { specified, quoted, renting, run: null } };
+  const renting = await estimateRenting(quoted ?? chosen, context);
+  return { chosen: given ?? chosen, plan: { first, specified, quoted, renting, run: null } };
 }
 
 function hasQuote({ wishes, basis }: Context): boolean {
@@ -66,32 +73,13 @@ export async function confirmPlan(
   context: Context,
   simulator: Simulator,
 ): Promise<{ found: Confirmed; plan: Plan }> {
-  const { basis, outlines, wishes, margin } = context;
+  const { basis } = context;
   const ofQuote = plan.quoted && (await confirmOffer(plan.quoted, basis, simulator));
   const checked = { ...plan, quoted: ofQuote?.corrected ?? null };
   if (ofQuote && describePurchase(checked, context).quotePasses)
     return { found: ofQuote, plan: checked };
-  let { server } = plan.specified;
-  let run = await confirmOffer(plan.specified.chosen, basis, simulator);
-  for (let runs = 1; runs < MOST_RUNS && !hasMargin(run); runs++) {
-    // As in a cloud, an ample machine shows whether hardware helps against an unexplained miss.
-    const { shortfall, busiest } = run.corrected;
-    const ample = { ...margin, cpu: AMPLE_SHARE * busiest.cpu, isStated: true };
-    const isUnexplained = shortfall === null && runs === 1;
-    const own = { basis, outlines, wishes, margin: isUnexplained ? ample : margin, simulator };
-    const next = await specifyServer(run.corrected.need, own);
-    if (JSON.stringify(next.server) === JSON.stringify(server)) break;
-
-    const sized = await appraiseOn(
-      next.chosen.need.outline.parts.design.hosting,
-      run.corrected.need,
-      context,
-    );
-    const tried = await confirmOffer(sized, basis, simulator);
-    if (isUnexplained && !hasMargin(tried)) break;
-    [server, run] = [next.server, { ...tried, trials: [...run.trials, ...tried.trials] }];
-  }
-  const specified = { server, chosen: run.corrected };
+  const run = await confirmOffer(plan.first, basis, simulator, serverMaker(context));
+  const specified = { server: specifyServer(run.candidate, context), chosen: run.corrected };
   return { found: ofQuote ?? run, plan: { ...checked, specified, run } };
 }
 

@@ -16,8 +16,16 @@ import { writeSize } from '../../../scenario/units.ts';
 import { CACHED_SHARE } from '../../choose/common/suitability.ts';
 import type { Current } from '../../choose/current.ts';
 import type { Parts } from '../candidates.ts';
-import { appraise, type Need, needOf, type Priced, priced } from '../choice/appraisal.ts';
+import {
+  type Appraisal,
+  appraise,
+  type Need,
+  needOf,
+  type Priced,
+  priced,
+} from '../choice/appraisal.ts';
 import { chooseOffer } from '../choice/choose.ts';
+import type { Maker } from '../choice/confirm.ts';
 import type { Context } from '../choice/entries.ts';
 import { outlineOf } from '../choice/outline.ts';
 import type { Drives, SpecifiedServer } from '../purchase-result.ts';
@@ -54,17 +62,20 @@ export function rehost(parts: Parts, hosting: Hosting): Parts {
   return { ...parts, design: move(parts.design) };
 }
 
-/** Returns the smallest server with the margin for the topology of `need`, or else the nearest. */
-export async function specifyServer(need: Need, context: Context): Promise<Specified> {
-  const { parts, run } = need.outline;
-  const open = await moveNeed(need, placeOnLargest(parts), context);
+/** Returns the smallest listed server with the margin for a topology, or else the nearest. */
+export async function chooseServer(need: Need, context: Context): Promise<Priced> {
+  const open = await moveNeed(need, placeOnLargest(need.outline.parts), context);
   const least = Math.min(MOST_CACHE_BYTES, cacheBytesFor(open.current));
   const instances = OWN_SERVERS.filter(({ memoryBytes }) => memoryBytes >= least);
-  const found = chooseOffer({ ...open, instances });
+  return chooseOffer({ ...open, instances });
+}
+
+/** Gives a listed server the drives and the network that its estimate needs. */
+export function specifyServer(found: Appraisal, context: Context): SpecifiedServer {
   const needs = measureNeeds(found, periodOf(context).days);
-  const { disk: margin } = need.margin;
-  const server: SpecifiedServer = {
-    count: run.scenario.servers.size,
+  const { disk: margin } = found.need.margin;
+  return {
+    count: found.need.outline.run.scenario.servers.size,
     cpu: OWN_CPU,
     cores: found.machine.cores,
     memoryBytes: found.machine.memoryBytes,
@@ -72,8 +83,18 @@ export async function specifyServer(need: Need, context: Context): Promise<Speci
     iops: roundUpTo(DRIVE_IOPS, needs.iops / margin),
     networkBitsPerSecond: roundUpTo(PORT_BITS_PER_SECOND, needs.networkBitsPerSecond / margin),
   };
-  const hosting = ownHosting(writeHardware(server, server.drives.usableBytes));
-  return { server, chosen: await appraiseOn(hosting, need, context) };
+}
+
+/** Builds listed servers to their specifications. */
+export function serverMaker(context: Context): Maker {
+  return {
+    specify: (need, offer) => specifyServer(appraise(need, offer), context),
+    build(listed) {
+      const server = specifyServer(listed, context);
+      const hosting = ownHosting(writeHardware(server, server.drives.usableBytes));
+      return appraiseOn(hosting, listed.need, context);
+    },
+  };
 }
 
 /** Estimates the topology of `need` on the one machine of a hosting, however small that is. */

@@ -1,22 +1,19 @@
-/**
- * Decides from the trials of a design which offer to try next, and which to keep. It runs nothing.
- * A `history` has every trial in order, so an offer that was confirmed later appears twice.
- */
+/** Lists the offers of a design that its trials leave in question. It runs nothing. */
 
 import { findInstance, type Instance } from '../../../hardware/presets/instances.ts';
 import { lastingRate } from '../../../hardware/presets/volume.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
-import type { Standing } from '../../choose/common/machine-search.ts';
 import { sharesFailure } from '../../choose/common/pruning.ts';
 import { rankMachines } from '../../choose/common/ranking.ts';
 import { suitableTypes } from '../../choose/common/suitability.ts';
+import { type Candidates, isUnexplained } from '../../choose/next.ts';
 import type { Offer } from '../../choose/offers.ts';
 import { RUN_TOLERANCE, SURE_SHARE } from '../../review/margin.ts';
-import { NEAR_MISS, worstShortfall } from '../../verdicts/noise.ts';
+import { NEAR_MISS } from '../../verdicts/noise.ts';
 import { type Appraisal, appraise, type Need, type Priced, priced } from './appraisal.ts';
 import { hasNoMore } from './bounds.ts';
 import { bestOn, cheapestOffer, chooseOffer, isSameDisk, offersFor, priceOf } from './choose.ts';
-import { hasMargin, type Trial } from './trial.ts';
+import { evidenceOf, hasMargin, type Trial } from './trial.ts';
 
 /** With a built-in workload, an offer that has passed yields only to this share of its bill. */
 const WORTH_A_RUN = 0.9;
@@ -25,96 +22,74 @@ const WORTH_A_RUN = 0.9;
  */
 const FASTER = 1.5;
 
-/** Returns the last trial of each offer, in the order in which the offers first ran. */
-export function trialsIn(history: readonly Trial[]): Trial[] {
-  return [...new Map(history.map((each) => [each.expected, each])).values()];
+/** The estimator is fitted to the built-in workloads, so they need fewer runs than a user's own. */
+const MOST_TRIES = { builtIn: 4, own: 8 };
+
+interface History {
+  readonly first: Priced;
+  readonly trials: ReadonlyMap<Priced, Trial>;
+  /** The trial that corrects the estimates. */
+  readonly latest: Trial | undefined;
 }
 
-/** Ranks the offers by the estimate that the latest trial has corrected. */
-export function standingOf(
-  first: Priced,
-  history: readonly Trial[],
+/** Offers for which `specify` returns equal data are the same machine. */
+export function offersLeft(
+  history: History,
+  specify: (need: Need, offer: Offer) => unknown,
   isBuiltIn: boolean,
-): Standing<Priced> {
-  // A confirmation that passes says nothing new about other offers.
-  const latest = history.findLast(
-    (trial) => !hasMargin(trial) || history.find((t) => t.expected === trial.expected) === trial,
-  );
-  if (latest === undefined) return { best: undefined, rivals: [first] };
+): Candidates<Priced> {
+  const { first, latest } = history;
+  const mostTries = MOST_TRIES[isBuiltIn ? 'builtIn' : 'own'];
+  if (!latest) return { rank: () => [], rivals: () => only(first), mostTries };
 
-  const trials = trialsIn(history);
-  const { need, shortfall } = latest.corrected;
-  const passed = cheapestOf(trials.filter(hasMargin));
-  const unexplained = trials.filter(isUnexplained);
-  const isTried = (offer: Offer) =>
-    trials.some(({ expected }) => JSON.stringify(expected.offer) === JSON.stringify(offer));
-  // The estimate cannot tell which other offers share a miss that it does not explain.
-  const telling = trials.filter((each) => !passed || each.isStalled || !isUnexplained(each));
-  const isRuledOut = (offer: Offer) =>
-    isTried(offer) || telling.some((trial) => rulesOut(trial, offer));
-  if (passed === undefined) {
-    const larger = trials.filter(isNarrowMiss).flatMap((each) => nextSize(each.corrected) ?? []);
-    const hasTriedLarger = larger.some(({ offer }) => isTried(offer));
-    const [puzzling] = unexplained.length <= (hasTriedLarger ? 2 : 1) ? unexplained : [];
-    const isExplained = shortfall !== null || latest.isStalled;
-    const expected = isExplained ? cheapestOffer(need, isRuledOut) : null;
-    const next =
-      expected ?? (shortfall ? chooseOffer(need) : puzzling && ampleOffer(puzzling.corrected));
-    // After a narrow miss the estimate is too rough to rule out the next size, which gets one try.
-    const step = isNarrowMiss(latest) && !hasTriedLarger ? nextSize(latest.corrected) : null;
-    const untried = [next, step].flatMap((each) => (each && !isTried(each.offer) ? each : []));
-    const rivals = untried.toSorted((a, b) => a.monthly - b.monthly).slice(0, 1);
-    return { best: undefined, rivals };
-  }
-
-  const best = passed.expected;
-  const billOf = ({ expected }: Trial) => priced(appraise(need, expected.offer)).monthly;
-  const bar = (isBuiltIn ? WORTH_A_RUN : 1) * billOf(passed);
-  if (unexplained.length > 0) {
-    // Each try halves the offers between such a miss and the pass.
-    const least = Math.max(0, ...unexplained.map(billOf).filter((each) => each < billOf(passed)));
-    const between = offersUpTo(best, need).filter(
-      ({ monthly, offer }) => monthly > least && monthly < bar && !isRuledOut(offer),
-    );
-    const middle = between[Math.floor((between.length - 1) / 2)];
-    return { best, rivals: middle ? [middle] : [] };
-  }
-  const cheaperFor = (assumed: Need) => {
-    const found = cheapestOffer(assumed, isRuledOut);
-    return found && found.monthly < bar ? priced(appraise(need, found.offer)) : undefined;
+  // The need of a machine that was built to order has no other offers.
+  const correctedOf = ({ corrected }: Trial): Priced => {
+    const { correction, latencyFactors, factorsAfterLoss, margin } = corrected.need;
+    const need = { ...first.need, correction, latencyFactors, factorsAfterLoss, margin };
+    return { ...corrected, need };
   };
-  const favourite = cheaperFor(need);
-  const rival = favourite ?? (isBuiltIn ? undefined : cheaperFor(lenient(need)));
-  return { best, rivals: rival ? [rival] : [], favourite };
+  const { need, shortfall } = correctedOf(latest);
+  const trials = [...history.trials.values()].map((t) => ({ ...t, corrected: correctedOf(t) }));
+  const keyOf = (own: Need, offer: Offer) => JSON.stringify(specify(own, offer));
+  const tried = new Set(history.trials.keys().map((each) => keyOf(each.need, each.offer)));
+  const isTried = (offer: Offer) => tried.has(keyOf(need, offer));
+  const repriced = (each: Priced) =>
+    each.need === need ? each : priced(appraise(need, each.offer));
+  const untried = (found: Priced | null) => (found && !isTried(found.offer) ? found : undefined);
+  const isPuzzling = (each: Trial) => isUnexplained(evidenceOf(each));
+  const outBy = (telling: readonly Trial[]) => (offer: Offer) =>
+    isTried(offer) || telling.some((trial) => rulesOut(trial, offer));
+
+  const firstToPass = () => {
+    const expected = shortfall || latest.isStalled ? cheapestOffer(need, outBy(trials)) : null;
+    return only(untried(expected ?? (shortfall && chooseOffer(need))));
+  };
+  const cheaperThan = (best: Priced) => {
+    // The estimate cannot tell which other offers share a miss that it does not explain.
+    const isOut = outBy(trials.filter((each) => each.isStalled || !isPuzzling(each)));
+    const bar = (isBuiltIn ? WORTH_A_RUN : 1) * repriced(best).monthly;
+    const isWorthIt = ({ monthly, offer }: Priced) => monthly < bar && !isOut(offer);
+    if (trials.some(isPuzzling)) return { rivals: offersUpTo(best, need).filter(isWorthIt) };
+    const cheaperFor = (assumed: Need) => {
+      const found = cheapestOffer(assumed, isOut);
+      return found && found.monthly < bar ? repriced(found) : undefined;
+    };
+    const favourite = cheaperFor(need);
+    const rival = favourite ?? (isBuiltIn ? undefined : cheaperFor(lenient(need)));
+    return { ...only(rival), favourite };
+  };
+  return {
+    rank: (some) =>
+      some.length < 2 ? [...some] : rankMachines(some, (each) => priceOf(repriced(each))),
+    rivals: (best) => (best ? cheaperThan(best) : firstToPass()),
+    larger: (each) => untried(nextSize(correctedOf(history.trials.get(each)!))),
+    ample: (each) => untried(ampleOffer(correctedOf(history.trials.get(each)!))),
+    mostTries,
+  };
 }
 
-/**
- * Whether an offer must be confirmed before the search goes on: its screening leaves a limit open
- * or misses it narrowly, or screenings have already overlooked a miss.
- */
-export function isInconclusive(screened: Trial, history: readonly Trial[]): boolean {
-  const { missed, isOpen } = screened;
-  if (!hasMargin({ ...screened, missed: [] }) || worstShortfall(missed) > NEAR_MISS) return false;
-  const wasMisled = history.some((each) => each.review.depth === 'confirm' && isUnexplained(each));
-  return missed.length > 0 || isOpen || wasMisled;
-}
-
-/** Returns the trial that comes nearest, if none has the margin. */
-export function nearestTrial(history: readonly Trial[]): Trial | undefined {
-  const trials = trialsIn(history);
-  const carrying = trials.filter(({ overload }) => overload === null);
-  const meeting = carrying.filter(({ missed }) => missed.length === 0);
-  const thin = meeting.findLast(({ missAfterLoss }) => !missAfterLoss);
-  return thin ?? cheapestOf(meeting) ?? cheapestOf(carrying) ?? trials.at(-1);
-}
-
-/** Whether a trial has failed although even its corrected estimate has the margin. */
-function isUnexplained(trial: Trial): boolean {
-  return !hasMargin(trial) && trial.corrected.shortfall === null;
-}
-
-function isNarrowMiss({ overload, missed }: Trial): boolean {
-  return overload === null && missed.length > 0 && worstShortfall(missed) <= NEAR_MISS;
+function only(favourite: Priced | undefined) {
+  return { rivals: favourite ? [favourite] : [], favourite };
 }
 
 /**
@@ -174,10 +149,6 @@ function lenient(need: Need): Need {
   const { cpu, disk } = need.margin;
   const margin = { ...need.margin, cpu: cpu / SURE_SHARE, disk: disk / SURE_SHARE };
   return { ...need, margin, latencyFactors: mapValues(need.latencyFactors, (f) => f / NEAR_MISS) };
-}
-
-function cheapestOf(trials: readonly Trial[]): Trial | undefined {
-  return rankMachines(trials, ({ corrected }) => priceOf(corrected))[0];
 }
 
 /**
