@@ -28,6 +28,7 @@ test.each([
 test('a passing run of today’s server overrules its estimate', () => {
   const trial = {
     expected: { offer: { instance: 'm' } },
+    review: { depth: 'confirm' },
     corrected: { shortfall: { kind: 'latency' } },
     overload: null,
     missed: [],

@@ -1,5 +1,6 @@
 /** The search for a machine, through `size` and `compare`, on a simulator made of formulas. */
 import { describe, expect, test } from 'vitest';
+import { OWN_SERVERS } from '../../src/hardware/presets/own-servers.ts';
 import { compareDesigns, findSize } from '../../src/index.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
@@ -68,6 +69,15 @@ describe('a job that does harm only in the whole scenario, which is costly', () 
     expect([status, figures.memoryBytes / 2 ** 30]).toEqual(['meets', 2 * gigabytes]);
     // The ample machine that follows such a miss has four.
     expect(figures.vcpus).toBeLessThanOrEqual(2);
+  });
+
+  test.each(['cores', 'memoryBytes'])('buys no more of a server than more %s', async (key) => {
+    const isHarmed = (machine) => machine[key] <= sizeOf(OWN_SERVERS[0])[key];
+    const sizeOf = ({ vcpus, memoryBytes }) => ({ cores: vcpus, memoryBytes });
+    const options = { ...SINGLE, designs: ['single+own'] };
+    const [{ purchase }] = (await compareDesigns(run, harmful(isHarmed).simulator, options))
+      .designs;
+    expect(purchase.server).toMatchObject(OWN_SERVERS.map(sizeOf).find((each) => !isHarmed(each)));
   });
 
   test('is named if it makes both studies buy more', async () => {
