@@ -1,4 +1,4 @@
-/** The rules of every search, against a twin that confirms all candidates and takes the cheapest. */
+/** The rules of every search, against a twin that tries everything and takes the cheapest. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { choose, type Evidence, meaningOf, nearestOf } from '../../src/studies/choose/next.ts';

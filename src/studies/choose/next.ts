@@ -168,7 +168,7 @@ export async function choose<Candidate>(
 
 /**
  * Returns the cheapest of the candidates that come nearest to passing. With `weighsMisses`, fewer
- * and smaller misses are worth any price; otherwise no hardware is bought for a limit that it misses.
+ * and smaller misses are worth any price; otherwise nothing is bought for a limit that it misses.
  */
 export function nearestOf<Candidate>(
   rank: Candidates<Candidate>['rank'],

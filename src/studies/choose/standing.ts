@@ -70,8 +70,8 @@ export function trialsOf(search: Search, goal: MarginGoal | null): Trial<Candida
 }
 
 /**
- * Returns the untried candidates that are cheaper than any that may pass, and records why the others
- * are out. Later forecasts may differ a little, and must not reopen those.
+ * Returns the untried candidates that are cheaper than any that may pass, and records why the
+ * others are out. Later forecasts may differ a little, and must not reopen those.
  */
 export function narrowDown(search: Search, goal: MarginGoal | null): Candidate[] {
   const { today, candidates, ruledOut } = search;
