@@ -57,7 +57,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   const { low, high } = bracketOf(windows);
   const isFlat = isClosed && !failed && found !== null && (found !== low || isPlateau(windows));
   const next = failed ?? (isFlat ? null : high);
-  const today = failed?.factor === 1 ? failed : windows[0]!;
+  const today = all.find(({ factor, passes }) => factor === 1 && !passes) ?? windows[0]!;
   const shown = capacity ?? next!;
   const limit = next ?? shown;
   const screened = capacity ? peak.nearest(capacity.factor) : shown;
