@@ -180,6 +180,25 @@ slo: [latency.p99 < 52ms]`,
     expect(found.peakAt).toBe(second);
   });
 
+  test('ends a closed loop at the last count of sessions that passes beside it', async () => {
+    const { values } = withJobs(['03:00']);
+    const run = loaded(JSON.stringify(values), [
+      'workload.clients.app={count: 12, run: select-only}',
+      'workload.clients.app.rate=null',
+    ]);
+    const sessionsIn = ({ scenario }) => scenario.workload.clients.get('app').count;
+    const factor = (each) => (hasJob(each) && isWhole(each) && sessionsIn(each) > 22 ? 9 : 1);
+    const { capacity, next } = await capacityOf(run, factor);
+    expect([capacity.sessions, next.sessions]).toEqual([22, 23]);
+  });
+
+  test('runs from the start that the scenario states', async () => {
+    const run = loaded(JSON.stringify(withJobs(['03:00']).values), ['start.buffers=cold']);
+    const isCold = ({ scenario }) => scenario.servers.get('pg1').start.buffers === 'cold';
+    const found = await capacityOf(run, (each) => (hasJob(each) && isCold(each) ? 2 : 1));
+    expectBracket(found, limitAt(2));
+  });
+
   test('leaves the limits undecided if there are too many to run', async () => {
     const found = await capacityOf(withJobs(['1h', '2h', '3h', '4h', '5h']), () => 1);
     expect(found.checks).toMatchObject([{ result: null, reason: expect.stringMatching('job4') }]);

@@ -194,7 +194,10 @@ function confirmationOf(confirmed: Confirmed): CapacityConfirmation {
 
 /** Returns the checks that failed in one run although a like run passed at no less load. */
 export function checksDecidedByChance(runs: readonly Judged[]): string[] {
-  const isLike = (a: Judged, b: Judged) => a.trial.kind === b.trial.kind && a.peakAt === b.peakAt;
+  const isLike = (a: Judged, b: Judged) =>
+    a.trial.kind === b.trial.kind &&
+    a.peakAt === b.peakAt &&
+    a.trial.origin?.stage === b.trial.origin?.stage;
   return runs
     .filter((run) =>
       runs.some((other) => other.passes && other.factor >= run.factor && isLike(run, other)),

@@ -6,7 +6,7 @@ import { Affordable } from './affordable.ts';
 import { bracketOf, nextFactors } from './next-loads.ts';
 import type { PeakSearch, SearchContext } from './peak-search.ts';
 import type { Judged } from './probe.ts';
-import { type Probed, reviewLoad, type Search, type Subject } from './reviewed-load.ts';
+import { type Repeat, reviewLoad, type Search } from './reviewed-load.ts';
 
 export interface Confirmed {
   /** The runs at the capacity, the steady run of the first peak first; empty if no load passes. */
@@ -27,12 +27,12 @@ export interface Confirmed {
 export class Confirmer {
   private readonly search: Search;
   private readonly first: PeakSearch;
-  private readonly done = new Map<string, Probed>();
-  private failed: Probed | null = null;
+  private readonly done = new Map<string, Judged>();
+  private failed: Judged | null = null;
 
   /** The first of `peaks` has the lowest capacity. `isFull` lifts the limit on the whole run. */
   constructor(given: SearchContext, peaks: readonly PeakSearch[], isFull: boolean) {
-    // A review repeats the run with which the load was lowered.
+    // The run with which the load was lowered is then not simulated again by the whole review.
     const context = { ...given, simulator: withoutRepeats(given.simulator) };
     const clocks = [...new Set([context.own, ...peaks.map(({ clock }) => clock)])];
     const affordable = new Affordable(context, peaks, isFull);
@@ -40,7 +40,7 @@ export class Confirmer {
     this.first = peaks[0]!;
   }
 
-  /** Returns null if the whole scenario cannot have the load that the windows allow. */
+  /** Returns null if the load that the windows allow is too high for a longer run to state. */
   async run(): Promise<Confirmed | null> {
     const { affordable, clocks, context } = this.search;
     const found = this.first.capacity!;
@@ -52,7 +52,8 @@ export class Confirmer {
     while (allowed !== null) {
       const { factor } = allowed;
       const reviewed = await reviewLoad(this.search, factor);
-      if (reviewed === null) return null;
+      if (reviewed === null && this.failed === null) return null;
+      if (reviewed === null) break;
       const { probes, checks } = reviewed;
       const failure = this.record(probes);
       if (failure === undefined) {
@@ -68,14 +69,14 @@ export class Confirmer {
         };
       }
       this.report();
-      allowed = await this.narrow(failure.subject, failure);
+      allowed = await this.narrow({ ...failure.trial.origin!, seed: failure.seed }, failure);
     }
     const none = { passed: [], repeated: [], checks: [], isWholeSkipped: false };
     return { ...outcome(), ...none };
   }
 
   /** Keeps the probes, and returns the one that fails. */
-  private record(probes: readonly Probed[]): Probed | undefined {
+  private record(probes: readonly Judged[]): Judged | undefined {
     for (const probe of probes) {
       const { factor, seed, peakAt, trial } = probe;
       this.done.set(JSON.stringify([trial.kind, factor, seed, peakAt, trial.movedBy]), probe);
@@ -91,8 +92,8 @@ export class Confirmer {
     this.search.context.report({ basis: 'failure', load, limit: bottleneck?.name ?? null, passed });
   }
 
-  /** Searches from `start` for the highest load at which `subject` passes; null if none does. */
-  private async narrow(subject: Subject, start: Judged): Promise<Judged | null> {
+  /** Searches from `start` for the highest load at which `repeat` passes; null if none does. */
+  private async narrow(repeat: Repeat, start: Judged): Promise<Judged | null> {
     const probes = [start];
     for (;;) {
       const { low: passed, high: failed } = bracketOf(probes);
@@ -103,9 +104,9 @@ export class Confirmer {
       const factor = nextFactors(probes, this.search.context.resolution, outlook?.passingFactor)
         .map((each) => this.first.rounded(Math.max(least, each), low ? Math.round : Math.floor))
         .find((each) => each > low && each < high);
-      const reviewed = factor ? await reviewLoad(this.search, factor, subject) : null;
+      const reviewed = factor ? await reviewLoad(this.search, factor, repeat) : null;
       const found = reviewed?.probes ?? [];
-      const probe = this.record(found) ?? found.at(-1);
+      const probe = this.record(found) ?? found.findLast((each) => each.factor === factor);
       if (probe === undefined) return passed;
       probes.push(probe);
       this.report(bracketOf(probes).low?.load);
@@ -114,9 +115,10 @@ export class Confirmer {
 }
 
 /** Returns the run that has other seeds with each of them, or else the first run. */
-function repeatedIn(probes: readonly Probed[]): Probed[] {
-  const { subject } = probes.find(({ seed }) => seed !== probes[0]?.seed) ?? probes[0] ?? {};
+function repeatedIn(probes: readonly Judged[]): Judged[] {
+  const shown = (probes.find(({ seed }) => seed !== probes[0]?.seed) ?? probes[0])?.trial.origin;
   return probes.filter(
-    ({ subject: { stage, position } }) => stage === subject?.stage && position === subject.position,
+    ({ trial: { origin } }) =>
+      origin?.stage === shown?.stage && origin?.position === shown?.position,
   );
 }

@@ -13,9 +13,11 @@ import { loadAt } from '../../scenario/offered-load.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import { findSlowBackupLink } from '../review/backup-links.ts';
 import { overloadOfWhole } from '../review/load.ts';
+import type { AddedRun } from '../review/options.ts';
 import type { Sample } from '../simulator.ts';
 import { withGaps } from '../verdicts/gaps.ts';
 import { type Evidence, type Judgement, judge, missedOf } from '../verdicts/judge.ts';
+import { marginOf } from '../verdicts/noise.ts';
 import { overloadOf } from '../verdicts/overload.ts';
 import { bottleneck, utilizations } from '../verdicts/utilization.ts';
 import type { Clock } from './clocks.ts';
@@ -31,7 +33,11 @@ export interface Trial extends Sample, Pick<Clock, 'movedBy'> {
   readonly kind: 'window' | 'steady' | 'whole' | 'full';
   /** The second of the scenario whose load is reported; null if the load is constant. */
   readonly peakAt: number | null;
+  /** Set if a review has made it. The search repeats the runs of this origin if it fails. */
+  readonly origin?: Origin;
 }
+
+export type Origin = Pick<AddedRun, 'stage' | 'position'>;
 
 export interface Judged extends Probe {
   readonly trial: Trial;
@@ -88,10 +94,11 @@ export function judgeTrial(trial: Trial, today: Trial = trial): Judged {
 
 function overloadIn(trial: Trial): string | null {
   const { run, result, peakAt } = trial;
-  if (isWhole(trial)) return run.scenario.faults.length > 0 ? null : overloadOfWhole(trial);
   // Backups that fall behind at a peak catch up afterwards.
-  const ofBackups = peakAt === null ? findSlowBackupLink(trial) : null;
-  return errorsIn(result) ?? overloadOf(trial) ?? ofBackups;
+  const hasMeanLoad = isWhole(trial) ? trial.movedBy === undefined : peakAt === null;
+  const ofBackups = hasMeanLoad && !trial.isStopped ? findSlowBackupLink(trial) : null;
+  if (!isWhole(trial)) return errorsIn(result) ?? overloadOf(trial) ?? ofBackups;
+  return run.scenario.faults.length > 0 ? null : (overloadOfWhole(trial) ?? ofBackups);
 }
 
 /** A capacity is a load at which no transaction fails, whatever the cause. */
@@ -116,7 +123,9 @@ export function checksIn(
   const judged = requirements.map((requirement) => {
     const own = judge(requirement, evidenceOf(trials));
     const other = reviewed.find(({ text }) => text === own.text);
-    return other && (own.lacks === 'work' || other.lacks === 'samples') ? other : own;
+    if (other === undefined || requirement.needs !== 'window') return own;
+    const isUnmeasured = other.lacks === 'samples' && !trials.some(isWhole);
+    return own.lacks === 'work' || isUnmeasured ? other : own;
   });
   return withGaps(judged, requirements, gaps, trials).map(({ lacks = null, ...result }) => {
     const { text } = result;
@@ -133,6 +142,12 @@ export function limitingResults(trial: Trial): ComparisonResult[] {
     .filter((check) => !isBudgetOrFloor(check))
     .map((check) => judge(requirementOf(check), evidenceOf([trial])))
     .filter(({ undecided }) => !undecided);
+}
+
+/** Returns the margin of the limiting check that is nearest to its limit; null if none has one. */
+export function leastMargin(trial: Trial): number | null {
+  const margins = limitingResults(trial).flatMap((each) => marginOf(each) ?? []);
+  return margins.length > 0 ? Math.min(...margins) : null;
 }
 
 /** With `isWindowWhole`, the totals of a window stand for those of the whole scenario. */

@@ -5,7 +5,8 @@ import type { Run } from '../../scenario/variants.ts';
 import { type Peak, scaledPeak } from '../baseline/baseline.ts';
 import { prepareOrThrow } from '../experiments/executor.ts';
 import type { Clock as JobsClock } from '../review/every-job.ts';
-import type { AddedRun, KnownWorkload, Stage } from '../review/options.ts';
+import type { JobsRun } from '../review/jobs.ts';
+import type { AddedRun, AtLimit, KnownWorkload, Stage } from '../review/options.ts';
 import type { Review } from '../review/result.ts';
 import { type Runs, review } from '../review/review.ts';
 import { scheduledText } from '../shortcuts/held-peak.ts';
@@ -14,7 +15,15 @@ import { type Judgement, missedOf } from '../verdicts/judge.ts';
 import type { Affordable } from './affordable.ts';
 import type { Clock } from './clocks.ts';
 import type { PeakSearch, SearchContext } from './peak-search.ts';
-import { isBudgetOrFloor, type Judged, judgeTrial, stopRuleOf, type Trial } from './probe.ts';
+import {
+  isBudgetOrFloor,
+  type Judged,
+  judgeTrial,
+  leastMargin,
+  type Origin,
+  stopRuleOf,
+  type Trial,
+} from './probe.ts';
 
 export interface Search {
   readonly context: SearchContext;
@@ -29,16 +38,12 @@ export interface Search {
   readonly scaled: Map<number, Run>;
 }
 
-/** One kind of run, for the peak or the clock at a position. */
-export type Subject = Pick<AddedRun, 'stage' | 'position'> & { readonly seed: number };
-
-export interface Probed extends Judged {
-  readonly subject: Subject;
-}
+/** The runs that decide whether a lower load passes where one has failed. */
+export type Repeat = Origin & { readonly seed: number };
 
 export interface ReviewedLoad {
   /** In order, up to the first run that fails. */
-  readonly probes: readonly Probed[];
+  readonly probes: readonly Judged[];
   /** The verdicts of the review, which also cover the groups that only a lighter run measures. */
   readonly checks: Review['checks'];
 }
@@ -46,13 +51,13 @@ export interface ReviewedLoad {
 const ALL_STAGES: readonly Stage[] = ['groups', 'cycles', 'whole', 'jobs'];
 
 /**
- * With `only`, makes just the runs that decide that subject. Returns null if the load is beyond the
- * limits of the scenario language.
+ * Reviews the scenario at `factor` times its load, or makes `only` one kind of run. Returns null if
+ * that load is beyond the limits of the scenario language.
  */
 export async function reviewLoad(
   search: Search,
   factor: number,
-  only?: Subject,
+  only?: Repeat,
 ): Promise<ReviewedLoad | null> {
   try {
     return await reviewOrThrow(search, factor, only);
@@ -65,7 +70,7 @@ export async function reviewLoad(
 async function reviewOrThrow(
   search: Search,
   factor: number,
-  only: Subject | undefined,
+  only: Repeat | undefined,
 ): Promise<ReviewedLoad> {
   const { context, peaks, affordable, isFull, scaled } = search;
   const { own, simulator } = context;
@@ -75,14 +80,16 @@ async function reviewOrThrow(
   scaled.set(factor, whole);
   const runsWhole = only ? only.stage === 'whole' : affordable.runsWhole(own, factor);
   const stop = stopRuleOf({ kind: isFull ? 'full' : 'whole', factor });
-  const atLimit = {
+  const atLimit: AtLimit = {
     stages,
-    hasOneSeed: only !== undefined || affordable.replacesSeeds(factor),
+    seeds: only || affordable.replacesSeeds(factor) ? 'one' : isFull ? 'all' : 'affordable',
     cycles: peaks.map((each, i) =>
       isWanted(only, 'cycles', i) ? affordable.cycleOf(each, factor) : null,
     ),
-    whole: runsWhole ? { run: whole, stop } : null,
-    fails: (added: AddedRun) => !probeOf(search, factor, added).passes,
+    whole: runsWhole ? whole : null,
+    stop,
+    fails: (added) => !probeOf(search, factor, added).passes,
+    marginOf: (added) => leastMargin(probeOf(search, factor, added).trial),
   };
 
   const clocks = stages.includes('jobs') ? await clocksAt(search, factor, whole, only) : [];
@@ -103,7 +110,7 @@ async function reviewOrThrow(
   };
 }
 
-function isWanted(only: Subject | undefined, stage: Stage, position: number): boolean {
+function isWanted(only: Repeat | undefined, stage: Stage, position: number): boolean {
   return only?.stage !== stage || only.position === position;
 }
 
@@ -112,7 +119,7 @@ async function clocksAt(
   { context, peaks, clocks, affordable }: Search,
   factor: number,
   whole: Run,
-  only: Subject | undefined,
+  only: Repeat | undefined,
 ): Promise<JobsClock[]> {
   const all: JobsClock[] = [];
   for (const [i, clock] of clocks.entries()) {
@@ -124,13 +131,14 @@ async function clocksAt(
       i === 0 || load === null
         ? whole
         : await prepareOrThrow(context.simulator, { run: clock.run, load: factor });
+    // A job's stalls are added to every cycle, since equal peaks of two clocks are run only once.
     all.push({ run, load, peaks: [...peaks.keys()] });
   }
   return all;
 }
 
-/** A lighter run, with jobs or of small groups, is judged together with the cycles. */
-function stagesOf({ affordable, clocks }: Search, factor: number, only: Subject): Stage[] {
+/** Returns the stages of a repeat. A lighter run is judged together with the cycles. */
+function stagesOf({ affordable, clocks }: Search, factor: number, only: Repeat): Stage[] {
   const { stage, position } = only;
   const isLighter =
     stage === 'groups' || (stage === 'jobs' && affordable.skipsWhole(clocks[position]!, factor));
@@ -154,33 +162,48 @@ async function workloadAt(
   return { transactions, data, peaks: all };
 }
 
-function probesIn(search: Search, factor: number, found: { review: Review; runs: Runs }): Probed[] {
+function probesIn(search: Search, factor: number, found: { review: Review; runs: Runs }): Judged[] {
   const { added, jobs } = found.runs;
-  const ofJobs = jobs.runs.flatMap(({ position, load, whole, stalled }) => {
-    const light = probeOf(search, significant(factor * load, 12), {
-      ...whole,
-      stage: 'jobs',
-      position,
-    });
-    const decidedBy =
-      `the load fails only through the stalls of ${scheduledText(whole.run.scenario)}, as ` +
-      'extrapolated from a lighter load';
-    const cycles = added.filter(({ stage }) => stage === 'cycles');
-    const withStalls = stalled.flatMap((sample: Sample) => {
-      const cycle = cycles.find(({ run }) => run === sample.run);
-      const probe = cycle && probeOf(search, factor, { ...cycle, ...sample, decidedBy });
-      return probe ? { ...probe, subject: light.subject } : [];
-    });
-    return [light, ...withStalls];
+  const ofJobs = jobs.runs.map(({ position, load, whole }) => {
+    const own = load === 1 ? factor : significant(factor * load, 12);
+    return probeOf(search, own, { ...whole, stage: 'jobs', position });
   });
-  const probes = [...added.map((each) => probeOf(search, factor, each)), ...ofJobs];
+  // Stalls are extrapolated only from a run that has passed.
+  const stalling = ofJobs.every(({ passes }) => passes) ? jobs.runs : [];
+  const probes = [...added.map((each) => withStalls(search, factor, each, stalling)), ...ofJobs];
   if (probes.some(({ passes }) => !passes)) return probes;
 
   // A group that only a lighter run measures fails the load, which the first cycle stands for.
   const cycle = probes.find(({ isSteady }) => isSteady);
   const failed = cycle ? limitingMisses(cycle.trial, found.review.checks) : [];
   if (cycle === undefined || failed.length === 0) return probes;
-  return [{ ...cycle, passes: false, failed, subject: { ...cycle.subject, stage: 'groups' } }];
+  return [withOrigin({ ...cycle, passes: false, failed }, { stage: 'groups', position: 0 })];
+}
+
+/** Judges a run. A cycle gets the worst stalls that the lighter runs of jobs would give it. */
+function withStalls(
+  search: Search,
+  factor: number,
+  added: AddedRun,
+  jobs: readonly JobsRun[],
+): Judged {
+  const all = jobs.flatMap(({ position, whole, stalled }) => {
+    const sample = stalled.find(
+      ({ run, result }) => run === added.run && result.seed === added.result.seed,
+    );
+    const decidedBy =
+      `the load fails only through the stalls of ${scheduledText(whole.run.scenario)}, as ` +
+      'extrapolated from a lighter load';
+    const probe = sample && probeOf(search, factor, { ...added, ...sample, decidedBy });
+    if (probe === undefined) return [];
+    return probe.passes ? probe : withOrigin(probe, { stage: 'jobs', position });
+  });
+  all.sort((a, b) => (leastMargin(a.trial) ?? 1) - (leastMargin(b.trial) ?? 1));
+  return all.find(({ passes }) => !passes) ?? all[0] ?? probeOf(search, factor, added);
+}
+
+function withOrigin(probe: Judged, origin: Origin): Judged {
+  return { ...probe, trial: { ...probe.trial, origin } };
 }
 
 /** Returns the missed checks that less load may repair. */
@@ -189,7 +212,7 @@ function limitingMisses({ run }: Sample, checks: readonly Judgement[]): Judgemen
   return missedOf(checks).filter(({ text }) => limiting.some((each) => each.text === text));
 }
 
-function probeOf({ peaks, clocks, isFull }: Search, factor: number, added: AddedRun): Probed {
+function probeOf({ peaks, clocks, isFull }: Search, factor: number, added: AddedRun): Judged {
   const { stage, position, ...sample } = added;
   const clock = stage === 'whole' || stage === 'jobs' ? clocks[position] : undefined;
   const peak = (clock ? peaks.find((each) => each.clock === clock) : peaks[position]) ?? peaks[0]!;
@@ -201,6 +224,5 @@ function probeOf({ peaks, clocks, isFull }: Search, factor: number, added: Added
   };
   const moved = clock?.movedBy !== undefined && { movedBy: clock.movedBy };
   const trial = { kind: kinds[stage], factor, peakAt: peak.peakAt, ...moved, ...sample };
-  const subject = { stage, position, seed: sample.result.seed };
-  return { ...judgeTrial(trial, peak.windows[0]!.trial), subject };
+  return judgeTrial({ ...trial, origin: { stage, position } }, peak.windows[0]!.trial);
 }

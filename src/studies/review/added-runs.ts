@@ -1,10 +1,9 @@
 /** Makes the runs that a confirmation adds to the windows, each with the seeds that it needs. */
 
-import { sumOf } from '../estimate/demand.ts';
 import { conduct } from '../experiments/executor.ts';
 import type { Experiment } from '../experiments/experiment.ts';
 import type { Sample, Simulator } from '../simulator.ts';
-import { type Checks, leastMarginIn, type Stated, typicalRuns } from '../verdicts/seeds.ts';
+import { type Checks, type Stated, typicalRuns } from '../verdicts/seeds.ts';
 import type { AddedRun, AtLimit, Stage } from './options.ts';
 
 /** An experiment for the peak or the clock at a position. */
@@ -17,18 +16,17 @@ interface Series {
   readonly again: readonly Planned[];
 }
 
-/**
- * At a limit, a run that has cost over so many CPU seconds gets a third seed only if the second
- * leaves doubt, and a whole scenario gets no other seed.
- */
-const MOST_WORK = { ofAllSeeds: 1.5, ofWhole: 3 };
+/** At a limit, a run of more CPU seconds gets a third seed only if the second leaves doubt. */
+const MOST_WORK_FOR_ALL_SEEDS = 1.5;
+/** At a limit, a whole scenario of more CPU seconds gets no other seed. */
+const MOST_WORK_OF_REPEATED_WHOLE = 3;
 
 export class AddedRuns {
   /** Every run with every seed, in order. */
   readonly all: AddedRun[] = [];
   /** For each check that is close to its limit, its result with each seed. */
   readonly close: Checks[] = [];
-  private readonly waiting: Series[] = [];
+  private readonly waiting: { sample: AddedRun; again: Planned }[] = [];
   private readonly stated: Stated;
   private readonly simulator: Simulator;
   private readonly limit: AtLimit | undefined;
@@ -55,24 +53,38 @@ export class AddedRuns {
     if (!this.wants(stage) || planned.length === 0) return [];
     const first = await this.conduct(stage, planned, this.stated.seed);
     const again = planned.map((each, i): Planned => {
-      const { position, stop, isMixEven, pilotSeed } = each;
+      const { position, isMixEven, pilotSeed } = each;
       const { run, isStopped } = first[i]!;
+      const stop = this.limit && each.stop;
       // A stopped run is shorter than its experiment.
-      return isStopped ? each : { run, position, stop, isMixEven, pilotSeed };
+      return isStopped ? { ...each, stop } : { run, position, stop, isMixEven, pilotSeed };
     });
     if (this.limit === undefined) return this.repeat({ stage, first, again });
-    this.waiting.push(...first.map((each, i) => ({ stage, first: [each], again: [again[i]!] })));
+    for (const [i, sample] of first.entries())
+      this.waiting.push({
+        sample: { ...sample, stage, position: again[i]!.position },
+        again: again[i]!,
+      });
     return first;
   }
 
   /** Gives other seeds to the run that is nearest to a limit. Throws `CannotStudy`. */
   async repeatTightest(): Promise<void> {
-    const isAffordable = ({ stage, first }: Series) =>
-      stage !== 'whole' || workOf(first) <= MOST_WORK.ofWhole;
-    const marginOf = ({ first }: Series) => leastMarginIn(this.stated, first);
-    const [tightest] = this.waiting.filter(isAffordable).sort((a, b) => marginOf(a) - marginOf(b));
-    if (tightest === undefined || this.limit?.hasOneSeed) return;
-    await this.repeat(tightest, workOf(tightest.first) > MOST_WORK.ofAllSeeds ? 2 : 3);
+    const { limit } = this;
+    if (limit === undefined || limit.seeds === 'one') return;
+    const [tightest] = this.waiting
+      .map((each) => ({
+        ...each,
+        margin: limit.marginOf(each.sample),
+        work: limit.seeds === 'all' ? 0 : (each.sample.result.work ?? 0),
+      }))
+      .filter(({ sample, work }) => sample.stage !== 'whole' || work <= MOST_WORK_OF_REPEATED_WHOLE)
+      .sort((a, b) => (a.margin ?? 1) - (b.margin ?? 1));
+    if (tightest === undefined) return;
+    const { sample, again, margin, work } = tightest;
+    // Without a margin, two seeds cannot show how near the run is to failing.
+    const leastSeeds = margin !== null && work > MOST_WORK_FOR_ALL_SEEDS ? 2 : 3;
+    await this.repeat({ stage: sample.stage, first: [sample], again: [again] }, leastSeeds);
   }
 
   private async repeat(
@@ -101,8 +113,4 @@ export class AddedRuns {
   private get hasEnded(): boolean {
     return this.all.some((each) => this.limit?.fails(each));
   }
-}
-
-function workOf(samples: readonly Sample[]): number {
-  return sumOf(samples, ({ result }) => result.work ?? 0);
 }

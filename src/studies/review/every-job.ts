@@ -18,7 +18,13 @@ import { deriveOrThrow } from '../experiments/executor.ts';
 import { hasScheduledEvents } from '../shortcuts/held-peak.ts';
 import type { Changes, Sample, Simulator } from '../simulator.ts';
 import { type Judgement, missedOf, undecided } from '../verdicts/judge.ts';
-import { type JobsOutcome, runWithJobs, UNTESTED_JOBS, wholeLoadOf } from './jobs.ts';
+import {
+  type JobsExperiment,
+  type JobsOutcome,
+  runWithJobs,
+  UNTESTED_JOBS,
+  wholeLoadOf,
+} from './jobs.ts';
 
 /** Each move of the clock costs as many runs as the scenario itself. */
 export const MOST_MOVES = 4;
@@ -68,14 +74,14 @@ export async function withEveryJob(
 export async function runEveryJob(
   { clocks, open }: Omit<EveryJob, 'baseline'>,
   simulator: Simulator,
-  seed: number,
+  how: JobsExperiment,
   atPeak: (position: number) => Sample | undefined,
 ): Promise<JobsOutcome> {
   const outcomes: JobsOutcome[] = [];
   for (const [position, { run, load, peaks }] of clocks.entries()) {
     const own = peaks.flatMap((i) => atPeak(i) ?? []);
     if (load !== null)
-      outcomes.push(await runWithJobs(simulator, { run, load, position }, seed, own));
+      outcomes.push(await runWithJobs(simulator, { run, load, position }, how, own));
   }
   const unmet = outcomes.flatMap((each) => each.unmet);
   const ordered = [...missedOf(unmet), ...unmet, ...open];

@@ -13,6 +13,7 @@ import { hasClosedLoop, isClosedLoop } from '../baseline/rates.ts';
 import { sumOf } from '../estimate/demand.ts';
 import { CPU_LIMIT } from '../estimate/server.ts';
 import { conductOne } from '../experiments/executor.ts';
+import type { Experiment } from '../experiments/experiment.ts';
 import { hasScheduledEvents, scheduledText, withoutJobs } from '../shortcuts/held-peak.ts';
 import { withStallsOf } from '../shortcuts/lighter-load.ts';
 import { warmStart } from '../shortcuts/start.ts';
@@ -34,6 +35,10 @@ const REQUESTS_PER_JOB = 2000;
 export const UNTESTED_JOBS =
   'the whole scenario is too long to run even at a lighter load, so jobs that meet each other ' +
   'were not tested; use `pgherd run` to see them';
+
+export type JobsExperiment = Pick<Experiment, 'seed' | 'start' | 'stop'>;
+
+export const RUNS_OF_JOBS = { start: warmStart(false), stop: { missesBy: NEAR_MISS } };
 
 export interface JobsOutcome {
   /** The limits that it misses, or leaves undecided because requests still wait at its end. */
@@ -91,11 +96,10 @@ export function wholeLoadOf(baseline: Baseline): number | null {
 export async function runWithJobs(
   simulator: Simulator,
   { run, load, position }: Pick<JobsRun, 'load' | 'position'> & { run: Run },
-  seed: number,
+  how: JobsExperiment,
   windows: readonly Sample[],
 ): Promise<JobsOutcome> {
-  const stop = { missesBy: NEAR_MISS };
-  const whole = await conductOne(simulator, { run, load, seed, stop, start: warmStart(false) });
+  const whole = await conductOne(simulator, { run, load, ...how });
   const isFull = load === 1 && !whole.isStopped;
   const isLighter = load < 1 && !whole.isStopped;
   const peaks = isLighter ? windows.map((each) => withStallsOf(whole, 1 / load, each)) : [];

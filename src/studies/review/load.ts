@@ -33,7 +33,7 @@ import { statedChecks } from './after-loss.ts';
 import { findSlowBackupLink } from './backup-links.ts';
 import type { Clock } from './every-job.ts';
 import { type EveryJob, runEveryJob, withEveryJob } from './every-job.ts';
-import { costOfWhole, type JobsOutcome, measureSaturation } from './jobs.ts';
+import { costOfWhole, type JobsOutcome, measureSaturation, RUNS_OF_JOBS } from './jobs.ts';
 import type { AddedRun, KnownWorkload, ReviewOptions } from './options.ts';
 import type { Review, Saturation } from './result.ts';
 import { measureBaseline, placed, stopRuleOf } from './screen.ts';
@@ -129,8 +129,9 @@ export async function confirmLoad(
     ? { cycles: await added.run('cycles', cyclesAt(baseline.peaks, atLimit)), forLimits: [] }
     : await cyclesFor(windows, { slo, seed }, added, simulator, options);
 
-  const own = atLimit ? atLimit.whole : stated && { run: stated };
-  const [whole = null] = await added.run('whole', own ? [{ ...own, position: 0 }] : []);
+  const own = atLimit ? atLimit.whole : stated;
+  const planned = own ? [{ run: own, position: 0, stop: atLimit?.stop }] : [];
+  const [whole = null] = await added.run('whole', planned);
   await added.repeatTightest();
   // A caller that knows the mean load has chosen the run to bill.
   const short = known?.mean === undefined && isShort(baseline) ? clocks : [];
@@ -151,7 +152,8 @@ export async function confirmLoad(
       ? added.all.find(({ stage, position }) => stage === 'cycles' && position === i)
       : windows[i];
   const withJobs = { ...everyJob, clocks: added.wants('jobs') ? clocks : [] };
-  const jobs = await runEveryJob(withJobs, simulator, seed, atPeak);
+  const ofJobs = atLimit ? { stop: atLimit.stop } : RUNS_OF_JOBS;
+  const jobs = await runEveryJob(withJobs, simulator, { seed, ...ofJobs }, atPeak);
 
   const isSame = windows.every((each, i) => each === earlier?.windows[i]);
   const atPeaks =

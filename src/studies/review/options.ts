@@ -65,12 +65,17 @@ export interface AddedRun extends Sample {
 export interface AtLimit {
   /** A caller that lowers the load after a failure asks only for the kind of run that failed. */
   readonly stages: readonly Stage[];
-  readonly hasOneSeed: boolean;
+  /** The seeds of the tightest run. With `affordable`, a costly run may get fewer than three. */
+  readonly seeds: 'one' | 'affordable' | 'all';
   /** The cycle of each peak; null if it needs none. */
   readonly cycles: readonly (Cycle | null)[];
   /** The scenario as `pgherd run` simulates it, with its faults; null if that costs too much. */
-  readonly whole: Omit<Experiment, 'seed'> | null;
+  readonly whole: Run | null;
+  /** The rule for that run and those of jobs, which keep their own start too. */
+  readonly stop: Experiment['stop'];
   fails(run: AddedRun): boolean;
+  /** Returns the margin of the check that is nearest to its limit; null if none has one. */
+  marginOf(run: AddedRun): number | null;
 }
 
 export type Cycle = ConfirmationOptions & Pick<Experiment, 'stop' | 'isMixEven' | 'pilotSeed'>;

@@ -152,11 +152,6 @@ export async function typicalWindows(
   return typicalRuns(stated, longer, (seed) => samplesOf(simulator, runs, seed));
 }
 
-/** Returns the margin of the stated check that is nearest to its limit in some runs. */
-export function leastMarginIn(stated: Stated, samples: readonly Sample[]): number {
-  return Math.min(1, ...decidedIn(stated, samples).flatMap((each) => marginOf(each) ?? []));
-}
-
 function decidedIn({ slo }: Stated, peaks: readonly Sample[]): Judgement[] {
   return slo
     .map((check) => judge(requirementOf(check), { peaks }))
