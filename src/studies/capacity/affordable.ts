@@ -1,4 +1,4 @@
-/** Predicts the work of the runs that confirm a capacity, and tells which of them are affordable. */
+/** Predicts the work of the runs that confirm a capacity, and tells which are affordable. */
 
 import { toSeconds } from '../../kernel/time.ts';
 import { scopeOf } from '../../run/check-scope.ts';
