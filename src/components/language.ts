@@ -25,6 +25,7 @@ import { findBystanders } from './faults/shared/bystanders.ts';
 import { agentTarget, MANAGERS, managerIn, managerOf } from './managers/catalog.ts';
 import { withUnmanaged } from './managers/unmanaged.ts';
 import { pinnedEndpoints } from './pinned-endpoints.ts';
+import { hostListWarnings } from './read-routing/host-lists.ts';
 import { SERVICES, serviceWith } from './services/catalog.ts';
 import { hasPrice } from './services/lookup.ts';
 import { syncNamesWithoutStandby } from './standby-names.ts';
@@ -111,6 +112,7 @@ export const catalog: Catalog = {
     ...withCode('likely-mistake', findBystanders(scenario)),
     ...withGap('ignored-key', 'none', unknownProcesses(scenario)),
     ...withCode('pinned-endpoint', pinnedEndpoints(scenario)),
+    ...hostListWarnings(scenario),
     ...withGap('unreachable-rate', 'work', unreachableRates(scenario)),
     ...withGap('model-limit', 'none', volumeWarnings(scenario)),
     ...COMPONENTS.flatMap((each) => each.lint?.(scenario, file) ?? []),

@@ -22,6 +22,7 @@ export type ScenarioWarningCode =
   | 'failed-calibration'
   | 'likely-mistake'
   | 'pinned-endpoint'
+  | 'unbalanced-readers'
   | 'not-sold'
   | 'unmeasured-metric'
   | 'set-conflict';

@@ -24,6 +24,7 @@ const MISTAKES: readonly Code[] = [
   'unreachable-rate',
   'ambiguous-rate',
   'pinned-endpoint',
+  'unbalanced-readers',
   'set-conflict',
   'not-sold',
   'ignored-key',

@@ -128,7 +128,8 @@ export function resultWarning(warning: ScenarioWarning): Warning {
 
 /** The texts of the scenario's warnings that a search leaves out of its answer. */
 export function backgroundWarnings(warnings: readonly ScenarioWarning[]): Set<string> {
-  return new Set(warnings.filter(({ code }) => code !== 'failed-calibration').map(problemText));
+  const kept: readonly ScenarioWarningCode[] = ['failed-calibration', 'unbalanced-readers'];
+  return new Set(warnings.filter(({ code }) => !kept.includes(code)).map(problemText));
 }
 
 /** Formats a path as `set` takes it: `servers.pg1.zone`. */

@@ -165,3 +165,62 @@ workload:
     expect(problems(`${text}\nexpect: [${named.map((name) => `${name} >= 0`)}]`)).toEqual([]);
   });
 });
+
+describe('readers that name several replicas', () => {
+  const file = (connect: string, more = '', run = 'select-only') => `duration: 1s
+warmup: 0s
+network: {zones: {a: us-east-1, b: us-west-2}}
+servers: {db: {}, copy: {standby_of: db, replicas: 2}, far: {standby_of: db, zone: b}}
+workload: {clients: {app: {count: 16, rate: 100/s, run: ${run}, connect: ${connect}}}}
+${more}`;
+  const POOLERS = 'pgbouncer: {a: {server: copy-1}, b: {server: copy-2}, all: {server: copy}}';
+  const found = (text: string) =>
+    load(text).warnings.filter(({ code }) => code === 'unbalanced-readers');
+
+  test.each([
+    ['copy'],
+    ['{hosts: [copy]}'],
+    ['{hosts: [copy-2, copy-1]}'],
+    ['{hosts: all}'],
+    ['{hosts: all, target_session_attrs: prefer-standby}'],
+    ['{hosts: [db, copy], target_session_attrs: standby}'],
+    ['{hosts: [pgbouncer.a, pgbouncer.b]}', POOLERS],
+    ['{hosts: [copy], load_balance_hosts: random}'],
+    ['pgbouncer.all', POOLERS],
+    ['{hosts: [pgbouncer.all, copy]}', POOLERS],
+    ['routing.r', 'routing: {r: {reads: copy}}'],
+  ])('with %s, are warned if a run uses one server only', (connect, more = '') => {
+    const text = file(connect, more);
+    const { metrics } = simulate(load(text).runs[0]);
+    const used = ['copy-1', 'copy-2'].filter(
+      (name) => metrics[`servers.${name}.connections.max`] > 0,
+    );
+    const first = connect.includes('pgbouncer') ? 'pgbouncer.a' : (used[0] ?? 'db');
+    const why = new RegExp(`only the first host, so ${first} .*load_balance_hosts: random`);
+    expect(found(text)).toMatchObject(used.length > 1 ? [] : [{ why: expect.stringMatching(why) }]);
+  });
+
+  test.each([
+    ['{hosts: all, target_session_attrs: read-write}', 'select-only'],
+    ['{hosts: all}', 'simple-update'],
+    ['{hosts: [copy-1, db]}', 'select-only'],
+    ['{hosts: [copy-1, far]}', 'select-only'],
+  ])('are not warned of the fallbacks in %s', (connect, run) => {
+    expect(found(file(connect, '', run))).toEqual([]);
+  });
+
+  test('are not warned if another group lists them in the other order', () => {
+    const other = 'b: {run: select-only, connect: {hosts: [copy-2, copy-1]}}, app:';
+    expect(found(file('copy').replace('app:', other))).toEqual([]);
+  });
+
+  test.each(['rds', 'cloud_sql', 'azure_flexible', 'alloydb'])(
+    'are told if %s keeps one of them closed',
+    (section) => {
+      const about = load(file('copy', `${section}: {}`)).warnings.filter(({ what }) =>
+        what.endsWith('.connect'),
+      );
+      expect(about).toMatchObject([{ why: expect.stringMatching(/^names copy-1, .*takes no/) }]);
+    },
+  );
+});

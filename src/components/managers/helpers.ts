@@ -7,9 +7,8 @@ import type { PastedSetting } from '../../scenario/expand/pasted.ts';
 import { settingsAt } from '../../scenario/expand/settings.ts';
 import type { Overrides, Servers } from '../../scenario/manager-rules.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
-import type { Path, WarningFinding } from '../../scenario/problem.ts';
+import type { Path } from '../../scenario/problem.ts';
 import type { Context } from '../../scenario/resolve/context.ts';
-import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { name, optional } from '../../scenario/schema/values.ts';
 import type { Delay, PhaseText } from '../outage-causes.ts';
 
@@ -83,20 +82,6 @@ export function clustersIn(servers: Servers): { primary: Server; standbys: Serve
       primary,
       standbys: all.filter((each) => each !== primary && each.primary === primary.name),
     }));
-}
-
-/** Warns of each client group that can connect only to `closed` servers, which `why` describes. */
-export function lintClosedServers(
-  file: ScenarioFile,
-  closed: readonly string[],
-  why: string,
-): WarningFinding[] {
-  return Object.entries(file.workload.clients ?? {}).flatMap(([group, { connect }]) => {
-    const hosts = typeof connect === 'string' ? [connect] : (connect?.hosts ?? []);
-    if (hosts.length === 0 || !hosts.every((host) => closed.includes(host))) return [];
-    const path = ['workload', 'clients', group, 'connect'];
-    return [{ code: 'likely-mistake', path, why: `names ${hosts[0]}, ${why}` }];
-  });
 }
 
 function mapServers(servers: Servers, change: (server: Server) => Server): Servers {

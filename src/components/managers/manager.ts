@@ -86,6 +86,8 @@ export interface Manager<
   resolve(resolving: ManagerResolving, given: Section): Spec;
   /** Returns warnings about valid but probably unintended configurations. */
   lint?(spec: Spec, file: ScenarioFile): WarningFinding[];
+  /** Returns the standbys that take no connections. `why` follows a name in a warning. */
+  closedStandbys?(spec: Spec): { readonly names: readonly string[]; readonly why: string };
 
   /** Returns the replication slots that it keeps, or null if they are disabled. */
   slots?(spec: Spec): SlotPolicy | null;

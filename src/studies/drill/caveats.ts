@@ -25,6 +25,7 @@ const OF_SAFETY = [
   'ignored-key',
   'adjusted-value',
   'pinned-endpoint',
+  'unbalanced-readers',
   'left-out',
 ];
 /** The sections that a drill leaves out. */

@@ -15,7 +15,6 @@ import {
 import { ofDuration } from '../../failures/jitter.ts';
 import {
   clustersIn,
-  lintClosedServers,
   NEW_TIMELINE,
   OLD_PRIMARY_STOPS,
   RESTART_DELAY,
@@ -89,18 +88,18 @@ export const alloyDbManager: Manager<typeof sections, AlloyDbSpec> = {
   missingEndpoint: MISSING_ENDPOINT,
   imposedSettings: () => standbyNamesBy('AlloyDB'),
   resolve,
-  lint({ standbyNodes }, file) {
+  lint() {
     const why =
       "failover times follow Google's claims of up to 30 s for detection and less than 30 s " +
       'for the start on the standby node; they are not measurements';
-    const closed =
-      'the standby node, which takes no connections before a failover; add another standby as a ' +
-      'read pool node, and read from that';
-    return [
-      { code: 'assumed-value', path: ['alloydb'], why, atKey: true },
-      ...lintClosedServers(file, standbyNodes, closed),
-    ];
+    return [{ code: 'assumed-value', path: ['alloydb'], why, atKey: true }];
   },
+  closedStandbys: ({ standbyNodes }) => ({
+    names: standbyNodes,
+    why:
+      'the standby node, which takes no connections before a failover; add another standby as a ' +
+      'read pool node, and read from that',
+  }),
   clustersObjection: withoutCitus('AlloyDB'),
   isLossless: () => true,
   build(site, spec) {

@@ -5,18 +5,8 @@ import { findInstance } from '../../../hardware/presets/instances.ts';
 import { formatPercent } from '../../../kernel/format.ts';
 import type { WarningFinding } from '../../../scenario/problem.ts';
 import type { ScenarioFile } from '../../../scenario/schema/root.ts';
-import { lintClosedServers } from '../../managers/helpers.ts';
 
-const CLOSED =
-  'the standby for high availability, which takes no connections before a failover; read from ' +
-  `another standby, and list that in ${FLEXIBLE_SERVER}.read_replicas`;
-
-/** `standbys` are those that can take over. */
-export function lintAzure(standbys: readonly string[], file: ScenarioFile): WarningFinding[] {
-  return [...lintClosedServers(file, standbys, CLOSED), ...lintBurstable(file)];
-}
-
-function lintBurstable({ hardware = {} }: ScenarioFile): WarningFinding[] {
+export function lintBurstable({ hardware = {} }: ScenarioFile): WarningFinding[] {
   return Object.entries(hardware).flatMap(([name, given]): WarningFinding[] => {
     const instance = findInstance(given.instance ?? '');
     if (instance?.service !== FLEXIBLE_SERVER || !instance.cpuCredits) return [];

@@ -30,7 +30,7 @@ import {
   slowHealthCheck,
 } from '../control-plane.ts';
 import { azureWiring, TITLE } from './designs.ts';
-import { lintAzure } from './lint.ts';
+import { lintBurstable } from './lint.ts';
 import { resolveRoles } from './roles.ts';
 
 /**
@@ -104,7 +104,13 @@ export const azureManager: Manager<typeof sections, AzureSpec> = {
       ...resolveControlPlane(resolving, given, THRESHOLDS, USE),
     };
   },
-  lint: ({ standbys }, file) => lintAzure(standbys, file),
+  lint: (_, file) => lintBurstable(file),
+  closedStandbys: ({ standbys }) => ({
+    names: standbys,
+    why:
+      'the standby for high availability, which takes no connections before a failover; list ' +
+      `the standbys that serve reads in ${FLEXIBLE_SERVER}.read_replicas`,
+  }),
   clustersObjection: (_, { citus }) =>
     citus &&
     "Azure's elastic clusters are not simulated; shard in the application with `shards`, or run " +

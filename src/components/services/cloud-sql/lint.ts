@@ -4,15 +4,10 @@ import { findInstance } from '../../../hardware/presets/instances.ts';
 import { formatPercent } from '../../../kernel/format.ts';
 import type { WarningFinding } from '../../../scenario/problem.ts';
 import type { ScenarioFile } from '../../../scenario/schema/root.ts';
-import { lintClosedServers } from '../../managers/helpers.ts';
 import { editionOf, isSharedCore } from './tiers.ts';
 
 const FAILOVER =
   "failover times follow Google's claim of about 60 s of downtime; they are not measurements";
-
-const CLOSED =
-  'the standby of a regional instance, which takes no connections before a failover; add ' +
-  'another standby as a read replica, and read from that';
 
 /** `standbys` are those of the regional instances. */
 export function lint(standbys: readonly string[], file: ScenarioFile): WarningFinding[] {
@@ -23,7 +18,6 @@ export function lint(standbys: readonly string[], file: ScenarioFile): WarningFi
   return [
     ...(standbys.length > 0 ? [{ ...assumed(['cloud_sql'], FAILOVER), atKey: true }] : []),
     ...ofTiers,
-    ...lintClosedServers(file, standbys, CLOSED),
   ];
 }
 

@@ -95,6 +95,12 @@ export const cloudSqlManager: Manager<typeof sections, CloudSqlSpec> = {
   imposedSettings: () => standbyNamesBy('Cloud SQL'),
   resolve,
   lint: ({ idle }, file) => lint(idle, file),
+  closedStandbys: ({ idle }) => ({
+    names: idle,
+    why:
+      'the standby of a regional instance, which takes no connections before a failover; add ' +
+      'another standby as a read replica, or set cloud_sql.availability: zonal',
+  }),
   clustersObjection: withoutCitus('Cloud SQL'),
   isLossless: ({ idle }) => idle.length > 0,
   build,

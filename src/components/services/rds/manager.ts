@@ -20,12 +20,7 @@ import {
 } from '../../../scenario/schema/values.ts';
 import { lowering, PRICES } from '../../causes/common.ts';
 import { ofDuration } from '../../failures/jitter.ts';
-import {
-  lintClosedServers,
-  OLD_PRIMARY_STOPS,
-  RESTART_DELAY,
-  standbyNamesBy,
-} from '../../managers/helpers.ts';
+import { OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from '../../managers/helpers.ts';
 import type {
   Given,
   Manager,
@@ -107,13 +102,12 @@ export const rdsManager: Manager<typeof sections, RdsSpec> = {
   missingEndpoint: MISSING_ENDPOINT,
   imposedSettings: () => standbyNamesBy('RDS'),
   resolve: resolveRds,
-  lint: ({ idle = [] }, file) =>
-    lintClosedServers(
-      file,
-      idle,
-      'the Multi-AZ standby, which takes no connections before a failover; read from another ' +
-        'standby, and list that in rds.read_replicas',
-    ),
+  closedStandbys: ({ idle = [] }) => ({
+    names: idle,
+    why:
+      'the Multi-AZ standby, which takes no connections before a failover; list the standbys ' +
+      'that serve reads in rds.read_replicas',
+  }),
   clustersObjection: withoutCitus('RDS'),
   isLossless: () => true,
   build: buildRds,
