@@ -1,6 +1,7 @@
 /** The rules of every search, against a twin that tries everything and takes the cheapest. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { SUSTAINED } from '../../src/studies/choose/implied.ts';
 import { choose, type Evidence, meaningOf, nearestOf } from '../../src/studies/choose/next.ts';
 
 const PASS = { isOverloaded: false, missed: [], excess: 0, isOpen: false };
@@ -145,4 +146,15 @@ test.each<[Kind[], number, number]>([
     return { ...PASS, ...KINDS[kind][1], candidate, depth: 'confirm' as const };
   });
   expect([true, false].map((weighs) => nearestOf(rank, trials, weighs))).toEqual(expected);
+});
+
+test('of saturated candidates, the nearest is the one that carries the most', () => {
+  const trials = [400, 950].map((tps, candidate) => {
+    const missed = [
+      { text: 'throughput.tps >= 1000', left: tps, right: 1000, holds: false },
+      { text: SUSTAINED, left: 1, right: 0, holds: false },
+    ];
+    return { ...PASS, isOverloaded: true, missed, candidate, depth: 'screen' as const };
+  });
+  expect(nearestOf(rank, trials, true)).toBe(1);
 });

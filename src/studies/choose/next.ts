@@ -3,6 +3,7 @@
 import type { ComparisonResult } from '../../measure/result.ts';
 import type { Review } from '../review/result.ts';
 import { NEAR_MISS, worstShortfall } from '../verdicts/noise.ts';
+import { SUSTAINED } from './implied.ts';
 
 /** A confirmation may lengthen a window, which moves its utilization by less than this factor. */
 const NEAR_MARGIN = 1.1;
@@ -39,8 +40,9 @@ export interface Candidates<Candidate> {
     /** The cheapest of them that is expected to pass. */
     favourite?: Candidate | undefined;
   };
-  /** For a list that leaves them out: the next size, and one with plenty of everything. */
+  /** Returns the next size, for a study whose `rivals` may leave it out. */
   larger?(tried: Candidate): Candidate | undefined;
+  /** Returns a candidate with plenty of everything, for a study whose `rivals` may list none. */
   ample?(tried: Candidate): Candidate | undefined;
   readonly mostTries: number;
 }
@@ -175,10 +177,12 @@ export function nearestOf<Candidate>(
   trials: readonly Trial<Candidate>[],
   weighsMisses: boolean,
 ): Candidate | undefined {
+  // `SUSTAINED` only says yes or no, so its shortfall would hide the size of the other misses.
+  const hasSize = ({ text }: ComparisonResult) => text !== SUSTAINED;
   const distances: ((trial: Evidence) => number)[] = [
     ({ isOverloaded }) => Number(isOverloaded),
     ({ missed }) => (weighsMisses ? missed.length : Math.sign(missed.length)),
-    ({ missed }) => (weighsMisses ? worstShortfall(missed) : 0),
+    ({ missed }) => (weighsMisses ? worstShortfall(missed.filter(hasSize)) : 0),
     ({ failsAfterLoss = false }) => Number(failsAfterLoss),
     ({ excess }) => excess,
   ];
@@ -193,7 +197,7 @@ function candidatesIn<Candidate>(trials: readonly Trial<Candidate>[]): Candidate
   return trials.map(({ candidate }) => candidate);
 }
 
-/** A candidate that could not be simulated has no trial. */
+/** Whether a tried candidate cannot pass. One that could not be simulated has no trial. */
 function hasFailed(trial: Evidence | undefined): boolean {
   return trial === undefined || !mayPass(trial);
 }
