@@ -57,8 +57,10 @@ export async function chooseOpenHardware(
   // The review holds the file to its own limit and to saturation, whatever the option allows.
   const section = sizeSectionOf(run.values);
   const cpu = utilization && Math.min(utilization, CPU_LIMIT);
-  const isLooser = cpu !== undefined && cpu >= (section?.max_utilization ?? Infinity);
-  const margin = marginFor(section, USUAL_CPU_TARGET, isLooser ? undefined : cpu);
+  const limit = section?.max_utilization ?? Infinity;
+  const isLooser = cpu !== undefined && cpu >= limit;
+  const asked = marginFor(section, USUAL_CPU_TARGET, isLooser ? undefined : cpu);
+  const margin = { ...asked, disk: Math.min(asked.disk, limit) };
   const plan = await planOpenSearch(run, entry, margin, simulator, seed);
   const candidates = await candidatesOf(plan, openChoices(run, plan.current, entry));
   const search: Search = {
