@@ -1,7 +1,8 @@
 /** The search for a machine, through `size` and `compare`, on a simulator made of formulas. */
 import { describe, expect, test } from 'vitest';
-import { OWN_SERVERS } from '../../src/hardware/presets/own-servers.ts';
+import { DRIVE_IOPS, OWN_SERVERS } from '../../src/hardware/presets/own-servers.ts';
 import { compareDesigns, findSize } from '../../src/index.ts';
+import { chooseOpenHardware } from '../../src/studies/choose/open/choose.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { loaded, stubSimulator } from './size-stub.ts';
 
@@ -32,6 +33,46 @@ test.each([
   const { cores, speed } = loaded(JSON.stringify(scenario)).scenario.hardware.get('db');
   expect((100 * app) / cores / speed).toBeLessThanOrEqual(most);
   expect((100 * app) / cores / speed).toBeGreaterThan(most / 2);
+});
+
+test('--utilization opens no volume that the limit of the file rejects', async () => {
+  const size = '{hardware: [db], instances: [m7g.large], disks: [gp3, io2], max_utilization: 50%}';
+  const run = loaded(SCENARIO, ['hardware.db={}', `size=${size}`]);
+  const diskOf = ({ scenario }) => scenario.hardware.get('db').disk.kind;
+  const diskUtilization = (each) => (diskOf(each) === 'gp3' ? 0.6 : 0.1);
+  const { simulator } = stubSimulator({ demands: { app: 0.001 }, diskUtilization });
+  const chosenAt = async (each) =>
+    diskOf((await chooseOpenHardware(each, simulator, { utilization: 0.4 })).run);
+  expect(await chosenAt(run)).toBe('io2');
+  expect(await chosenAt(loaded(JSON.stringify(run.values), ['size.max_utilization=65%']))).toBe(
+    'gp3',
+  );
+});
+
+describe('a purchase that stalls on write-back', () => {
+  const iopsOf = ({ values }) => values.hardware.db.disk?.iops;
+  const buy = async (enoughIops: number) => {
+    // The windows are near the limit, so that a checkpoint cycle follows them.
+    const factor = (run) => (run.values.start?.steady && iopsOf(run) < enoughIops ? 1e4 : 420);
+    const { simulator, runs } = stubSimulator({ demands: { app: 0.0001 }, factor });
+    const options = { ...SINGLE, designs: ['single+own'] };
+    const [{ purchase }] = (await compareDesigns(loaded(SCENARIO), simulator, options)).designs;
+    const built = runs.map(({ run }) => run).filter(iopsOf);
+    const machines = Map.groupBy(built, ({ values }) => JSON.stringify(values.hardware.db));
+    return { purchase, tried: [...machines.values()].map(([run]) => iopsOf(run)) };
+  };
+
+  test('gets faster drives in the same server, and says why', async () => {
+    const { purchase, tried } = await buy(100_000);
+    expect(tried).toEqual([50_000, 100_000]);
+    expect(purchase.server).toMatchObject({ cores: OWN_SERVERS[0].vcpus, iops: 100_000 });
+    expect(purchase.lines.find(({ item }) => item === 'IOPS').determinedBy).toContain('stall');
+  });
+
+  test('never tries the same drives again', async () => {
+    const { purchase, tried } = await buy(Infinity);
+    expect([purchase.server, tried]).toEqual([null, DRIVE_IOPS]);
+  });
 });
 
 describe('a job that does harm only in the whole scenario, which is costly', () => {

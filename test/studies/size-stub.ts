@@ -20,12 +20,14 @@ export function loaded(text, set = []) {
  * - `demands`: by client group, the CPU seconds of a transaction at speed 1;
  * - `rowsPerSecond`: the growth of the table `events`, which is slow unless it fits in memory;
  * - `factor(run, seed)`: multiplies the latency;
+ * - `diskUtilization(run)`: how busy the disk is;
  * - `workPerTransaction`: the CPU seconds that a run claims to have cost for each transaction.
  */
 export function stubSimulator({
   demands,
   rowsPerSecond = 0,
   factor = (_run, _seed) => 1,
+  diskUtilization = (_run) => 0.01,
   workPerTransaction = 0,
 }) {
   const runs = [];
@@ -37,7 +39,8 @@ export function stubSimulator({
     async simulate(requests) {
       runs.push(...requests);
       return requests.map(({ run, seed }) => {
-        const metrics = metricsOf(run.scenario, demands, rowsPerSecond, factor(run, seed));
+        const [slowness, busy] = [factor(run, seed), diskUtilization(run)];
+        const metrics = metricsOf(run.scenario, demands, rowsPerSecond, slowness, busy);
         const slo = run.scenario.slo.map((check) => evaluate(check, (name) => metrics[name]));
         const simulatedSeconds = run.scenario.duration / 1e9;
         const cost = { transactions: metrics['latency.count'], simulatedSeconds };
@@ -49,7 +52,7 @@ export function stubSimulator({
   return { simulator, runs };
 }
 
-function metricsOf(scenario, demands, rowsPerSecond, factor) {
+function metricsOf(scenario, demands, rowsPerSecond, factor, diskUtilization) {
   const { servers, hosts, workload, warmup, duration, faults } = scenario;
   const [primary] = servers.values();
   const { cores, speed, memoryBytes, disk } = hosts.get(primary.host).machine;
@@ -89,7 +92,7 @@ function metricsOf(scenario, demands, rowsPerSecond, factor) {
     'waits.IO.WalSync': flush * tps,
     [`${own}.connections.mean`]: 1,
     [`${own}.cpu.utilization`]: Math.min(1, offered),
-    [`${own}.disk.utilization`]: 0.01,
+    [`${own}.disk.utilization`]: diskUtilization,
     [`${own}.buffers.reads`]: misses * tps * seconds,
     [`${own}.wal.bytes`]: 100_000 * seconds,
     [`${own}.tables.events.live_tuples.min`]: rows,

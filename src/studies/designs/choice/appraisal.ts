@@ -50,6 +50,8 @@ export interface Need
   readonly mayBeSlowAfterLoss?: true;
   /** Set once some hardware is known to meet the RTO, which is too slow to estimate in vain. */
   readonly isRecoveryJudged?: boolean;
+  /** The IOPS that drives to buy need, once slower ones have stalled on write-back. */
+  readonly leastIops?: number;
   readonly correction: Correction;
 }
 

@@ -42,10 +42,13 @@ export function offersLeft(
   const mostTries = MOST_TRIES[isBuiltIn ? 'builtIn' : 'own'];
   if (!latest) return { rank: () => [], rivals: () => only(first), mostTries };
 
-  // The need of a machine that was built to order has no other offers.
+  const stalls = [...history.trials.values()].filter(({ isStalled }) => isStalled);
+  const leastIops = FASTER * Math.max(0, ...stalls.map(({ corrected }) => iopsOf(corrected)));
+  // Applies a trial's corrections to the first need, which lists all offers. The trial's own need
+  // lists only its machine, if that was built to order.
   const correctedOf = ({ corrected }: Trial): Priced => {
     const { correction, latencyFactors, factorsAfterLoss, margin } = corrected.need;
-    const need = { ...first.need, correction, latencyFactors, factorsAfterLoss, margin };
+    const need = { ...first.need, correction, latencyFactors, factorsAfterLoss, margin, leastIops };
     return { ...corrected, need };
   };
   const { need, shortfall } = correctedOf(latest);
@@ -177,8 +180,14 @@ function doubledTypes({ machine }: Priced, types: Need['instances']): Instance[]
   );
 }
 
-/** Whether an offer's disk would end a burst of writes clearly sooner than the one that stalled. */
+/**
+ * Whether an offer's disk would end a burst of writes clearly sooner than the one that stalled.
+ * A server to buy is listed with the fastest drives, and `leastIops` decides which it gets.
+ */
 function hasFasterDisk(offer: Appraisal, stalled: Appraisal): boolean {
-  const iopsOf = ({ machine }: Appraisal): number => lastingRate(machine.disk, 'operations');
   return iopsOf(offer) > FASTER * iopsOf(stalled);
+}
+
+function iopsOf({ machine }: Appraisal): number {
+  return lastingRate(machine.disk, 'operations');
 }

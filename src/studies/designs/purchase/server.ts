@@ -80,7 +80,7 @@ export function specifyServer(found: Appraisal, context: Context): SpecifiedServ
     cores: found.machine.cores,
     memoryBytes: found.machine.memoryBytes,
     drives: chooseDrives(needs),
-    iops: roundUpTo(DRIVE_IOPS, needs.iops / margin),
+    iops: roundUpTo(DRIVE_IOPS, Math.max(needs.iops / margin, found.need.leastIops ?? 0)),
     networkBitsPerSecond: roundUpTo(PORT_BITS_PER_SECOND, needs.networkBitsPerSecond / margin),
   };
 }
@@ -106,9 +106,10 @@ export async function appraiseOn(hosting: Hosting, need: Need, context: Context)
 /** Returns the need of other parts, with the corrections that runs have made to `need`. */
 export async function moveNeed(need: Need, parts: Parts, context: Context): Promise<Need> {
   const { basis, simulator, outlines, margin } = context;
-  const { correction, latencyFactors, factorsAfterLoss } = need;
+  const { correction, latencyFactors, factorsAfterLoss, leastIops = 0 } = need;
   const outline = await outlineOf(parts, basis, simulator, outlines);
-  return { ...needOf(outline, basis, margin), correction, latencyFactors, factorsAfterLoss };
+  const learned = { correction, latencyFactors, factorsAfterLoss, leastIops };
+  return { ...needOf(outline, basis, margin), ...learned };
 }
 
 /** A bought server is not resized in minutes, so it gets memory for the whole working set. */
