@@ -104,9 +104,10 @@ const size: Law = async (choices, prepare) => {
   if (!winner) return failedChecks(finished(simulate(run))).length > 0 ? [] : ['no winner'];
   const chosen = recommended ?? winner;
   // The answer itself says that another seed may miss such a limit.
-  const isUncertain = chosen.confirmation.withinNoise.length > 0;
+  const uncertain = chosen.confirmation.withinNoise.flat().map(({ text }) => text);
   const written = await prepare(chosen.scenario);
-  return isUncertain ? [] : failedChecks(await decided(written.run, prepare, { seed: 50 }));
+  const { slo } = await decided(written.run, prepare, { seed: 50 });
+  return failedChecks({ slo: slo.filter(({ text }) => !uncertain.includes(text)) });
 };
 
 /** An unused table, an unused pooler and idle sessions change neither the figures nor the cause. */
