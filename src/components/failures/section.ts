@@ -53,8 +53,8 @@ export type Survivable = (typeof SURVIVABLE)[number];
 const survival = section('survive', {
   loss: optional(
     word(...SURVIVABLE, 'site'),
-    'the largest part that may be lost for good; default zone. A site is a region of your own, ' +
-      'or else a zone',
+    'the largest part that may be lost for good, where a site is a region of your own, ' +
+      'or else a zone; default zone',
   ),
   ...objectives('this failure or a smaller one'),
 });
