@@ -54,7 +54,7 @@ test('--utilization chooses no machine that the limit of the file rejects', asyn
   expect(result.metrics['servers.pg2.cpu.utilization']).toBeLessThan(0.5);
 });
 
-test('if no machine passes, the shortfall of the costliest names the limit', async () => {
+test('if no machine passes, the shortfall of the nearest names the limit', async () => {
   const light = ['app', 'reports'].map((name) => `workload.clients.${name}.rate=5/s`);
   const run = runWith('slo=[clients.app.latency.p99 < 100us]', ...light);
   const { choice } = await chooseOpenHardware(run, simulator);

@@ -72,7 +72,10 @@ function withoutDrill(check: Judgement): Judgement {
 
 type JudgedReview = Judged & { readonly review: Review };
 
-/** A stated margin is among the checks, and counts even without `needsMargin`. */
+/**
+ * Reduces a judged review to the evidence by which the search chooses. A stated margin is among the
+ * checks, and counts even without `needsMargin`.
+ */
 export function evidenceIn(
   { margin }: Plan,
   { review, checks, marginChecks }: JudgedReview,

@@ -1,4 +1,7 @@
-/** Tells what the reviews so far show about each listed candidate. It runs nothing. */
+/**
+ * Tells what the reviews so far show about each listed candidate. It runs nothing, but `narrowDown`
+ * records in the search and its goal which candidates are out.
+ */
 
 import { formatPercent } from '../../kernel/format.ts';
 import { peakTarget, ROUNDING } from '../review/margin.ts';
@@ -57,7 +60,10 @@ export function cheapestOf(search: Search): Candidate | undefined {
   return byCost(search.today, passed)[0];
 }
 
-/** Without a goal, a candidate only has to meet the requirements today. */
+/**
+ * Returns the evidence about each reviewed candidate. Without a goal, a candidate only has to meet
+ * the requirements today.
+ */
 export function trialsOf(search: Search, goal: MarginGoal | null): Trial<Candidate>[] {
   const { today } = search;
   return [...(goal?.later ?? today).done].map(([candidate, later]) => {

@@ -241,7 +241,7 @@ export interface OpenChoice {
   readonly label: string;
   /** The values that differ from the given scenario, by dotted path. */
   readonly changes: Changes;
-  /** Null if this hardware passes. Otherwise none does, and this is what the costliest lacks. */
+  /** Null if this hardware passes. Otherwise none does, and this is what the nearest lacks. */
   readonly shortfall: string | null;
   /** Whether the search stopped before it had tried every cheaper machine that may pass. */
   readonly gaveUp: boolean;

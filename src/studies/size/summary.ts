@@ -167,7 +167,10 @@ export function blockedByFaults({ plan, done }: Reviews): string[] {
 const costOf = ({ load, fixedMonthly }: SizedCandidate) =>
   load?.monthly ?? fixedMonthly ?? Number.MAX_VALUE;
 
-/** The size of a miss does not count for the checks that the faults decide. */
+/**
+ * Returns the failed candidate that comes nearest to passing. The size of a miss does not count
+ * for the checks that the faults decide.
+ */
 export function nearestMissOf(search: Search): Candidate | undefined {
   const blocked = blockedByFaults(search.today);
   const failed = trialsOf(search, null).filter(

@@ -126,7 +126,10 @@ function judgeAfterLoss(trial: Trial): Trial {
   return { ...trial, corrected, missAfterLoss };
 }
 
-/** The corrected estimate judges the margin, but the runs have judged the latency. */
+/**
+ * Reduces a trial to the evidence by which the search chooses. The corrected estimate judges the
+ * margin, but the runs have judged the latency.
+ */
 export function evidenceOf(trial: Trial): Evidence {
   const { shortfall } = trial.corrected;
   const isShort = shortfall !== null && shortfall.kind !== 'latency';
