@@ -37,8 +37,8 @@ export function dataOf(run: Run, peaks: readonly Sample[]): Data {
   };
 }
 
-/** The disk of a server on separated storage is empty, so its tables are summed instead. */
-function bytesOn(metrics: Metrics, server: string): number {
+/** Returns a server's data. On separated storage its disk is empty, so its tables are summed. */
+export function bytesOn(metrics: Metrics, server: string): number {
   const own = read(metrics, `servers.${server}`);
   const tables = tablesOf(metrics, server).reduce((sum, each) => sum + each.value('bytes.max')!, 0);
   const [used, wal] = [own.value('disk.used.max'), own.value('wal.size.max')];

@@ -6,12 +6,12 @@ import { hostingOf, rulesIn } from '../../components/wiring/catalog.ts';
 import type { Hosting } from '../../components/wiring/rules.ts';
 import type { Values } from '../../components/wiring/values.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
-import { assumptionsIn } from '../../scenario/assumptions/stored.ts';
 import type { Machine, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Baseline } from '../baseline/baseline.ts';
 import type { TableGrowth } from '../baseline/growth.ts';
 import type { Hardware, OpenEntry } from '../experiments/hardware.ts';
+import { hasSteadySize } from '../review/size-section.ts';
 import type { Choice, CommitLevel, StorageKind } from './choice.ts';
 
 export interface Current {
@@ -65,7 +65,7 @@ export function currentOf({ run, data, transactions }: Baseline): Current {
   const primary = primaries[0]!;
   const { machine } = scenario.hosts.get(primary.host)!;
   const manager = managerOf(scenario).manager?.name ?? null;
-  const isSteady = hasSteadySize(run);
+  const isSteady = hasSteadySize(run.values);
   return {
     run,
     primary,
@@ -84,15 +84,6 @@ export function currentOf({ run, data, transactions }: Baseline): Current {
     growth: isSteady ? [] : data.growth,
     readers: [...transactions].flatMap(([name, { writes }]) => (writes ? [] : name)),
   };
-}
-
-/**
- * Whether a scenario is the typical application, whose size includes all growth that the user
- * expects. Its inserts say nothing about the user's data, unless `size.growth_days` asks for them.
- */
-function hasSteadySize({ values }: Run): boolean {
-  const days = (values['size'] as Values | undefined)?.['growth_days'];
-  return days === 0 && assumptionsIn(values).some(({ code }) => code === 'typical-application');
 }
 
 /** Returns the choice that changes nothing. */

@@ -5,6 +5,7 @@ import type { Instance } from '../../hardware/presets/instances.ts';
 import type { Shape, VolumeTerms } from '../../hardware/presets/volume-terms.ts';
 import { GIB } from '../../hardware/sizes.ts';
 import type { Machine } from '../../scenario/model.ts';
+import { ROOM } from '../review/margin.ts';
 import type { Choice, DiskChoice } from './choice.ts';
 import { type Current, hasDisk } from './current.ts';
 
@@ -16,8 +17,6 @@ export interface Purchase {
   readonly terms: VolumeTerms | undefined;
 }
 
-/** A volume is bought this many times as large as is needed today, if its vendor sells that. */
-export const ROOM = 1.5;
 const SMALLEST_VOLUME = 20 * GIB;
 const STEP = 10 * GIB;
 /**

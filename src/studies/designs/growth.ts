@@ -46,15 +46,3 @@ export function formatDays(days: number): string {
   if (days < 2 * YEAR_DAYS) return counted(Math.floor(days / month), 'month');
   return `${significant(days / YEAR_DAYS, 2)} years`;
 }
-
-/** Returns the first day up to `lastDay` from which a condition holds for good; null if none. */
-export function findFirstDay(holdsOn: (day: number) => boolean, lastDay: number): number | null {
-  if (!holdsOn(lastDay)) return null;
-  let [before, from] = [-1, Math.ceil(lastDay)];
-  while (from - before > 1) {
-    const middle = Math.floor((before + from) / 2);
-    if (holdsOn(middle)) from = middle;
-    else before = middle;
-  }
-  return from;
-}

@@ -9,8 +9,9 @@ import { machineOf } from '../../scenario/server-machine.ts';
 import type { DiskChoice } from '../choose/choice.ts';
 import type { Current } from '../choose/current.ts';
 import type { Offer } from '../choose/offers.ts';
-import { isLocal, neededBytes, ROOM } from '../choose/volumes.ts';
+import { isLocal, neededBytes } from '../choose/volumes.ts';
 import { cpusText } from '../review/labels.ts';
+import { ROOM } from '../review/margin.ts';
 import type { Sample } from '../simulator.ts';
 import { bottleneck } from '../verdicts/utilization.ts';
 

@@ -1,5 +1,7 @@
 /** The specification of a design on the user's own hardware, as plain data. */
 
+import type { FirstLimit } from '../review/result.ts';
+
 export interface Purchase {
   /** The period of the growth and of the comparison with renting. */
   readonly days: number;
@@ -17,7 +19,10 @@ export interface Purchase {
   /** Whether the user's machine passes every line that it states; null without a quote. */
   readonly quotePasses: boolean | null;
   /** The first resource to run out, of the quote if there is one, or else of `server`. */
-  readonly firstLimit: FirstLimit;
+  readonly firstLimit?: FirstLimit & {
+    readonly daysOfMargin: number | null;
+    readonly daysUntilFull: number | null;
+  };
   /** Null if no cloud machine carries the load with the margin. */
   readonly renting: Renting | null;
 }
@@ -49,15 +54,6 @@ export interface PurchaseLine {
   readonly determinedBy: string;
   /** What the quote has; absent if it does not say. It passes if it covers the need. */
   readonly quote?: { readonly has: string; readonly passes: boolean };
-}
-
-export interface FirstLimit {
-  readonly resource: string;
-  /** The share of it that is in use today. */
-  readonly utilization: number;
-  /** The days from today until it loses its margin, and until it is used up; null past 10 years. */
-  readonly daysOfMargin: number | null;
-  readonly daysUntilFull: number | null;
 }
 
 /** The estimated cost of the same design in a cloud, in US dollars. */

@@ -11,8 +11,17 @@ import { atLoad, type Demand, loadOf } from './demand.ts';
 import { type Estimate, estimate } from './estimate.ts';
 import type { Topology } from './topology.ts';
 
-export function demandAt(baseline: Baseline, peak: Peak, simulator: Simulator): Promise<Demand> {
-  return readingOf(simulator, DEMAND, peak.frozen, ratesAt(baseline, peak.phase, peak));
+const DEMANDS = new WeakMap<Peak, Demand>();
+
+/** Returns the demand that a peak is offered, which is measured only once. */
+export async function demandAt(
+  baseline: Baseline,
+  peak: Peak,
+  simulator: Simulator,
+): Promise<Demand> {
+  const rates = ratesAt(baseline, peak.phase, peak);
+  const demand = DEMANDS.get(peak) ?? (await readingOf(simulator, DEMAND, peak.frozen, rates));
+  return DEMANDS.getOrInsert(peak, demand);
 }
 
 /**

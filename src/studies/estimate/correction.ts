@@ -22,7 +22,7 @@ export interface Simulated {
 }
 
 /** Below this utilization, a host's own background work hides that of the load. */
-const TELLING_UTILIZATION = 0.03;
+export const TELLING_UTILIZATION = 0.03;
 
 /** A disk's figure includes the write-back that the run ended too early to see. */
 export function simulatedIn({ run, result }: Sample): Simulated {

@@ -23,8 +23,11 @@ import { noiseWarnings } from '../verdicts/seeds.ts';
 import { survivalIn } from './after-loss.ts';
 import { untestedJobWarnings } from './every-job.ts';
 import { latencyOf } from './latency.ts';
+import { findFirstLimit } from './limits/first-limit.ts';
+import { evidenceIn, usageIn } from './limits/usage.ts';
 import type { LoadRuns } from './load.ts';
 import { marginFor, thinMarginText, USUAL_CPU_TARGET } from './margin.ts';
+import { NO_GROWTH, type Period } from './period.ts';
 import { questionOf } from './question.ts';
 import type { BuiltTopology, Review, ReviewedTopology, WrittenComparison } from './result.ts';
 import { type Runs, review } from './review.ts';
@@ -42,6 +45,8 @@ export interface WrittenOptions extends Pick<ReviewedTopology, 'name' | 'kind' |
   readonly availability?: boolean;
   /** The value of `--utilization`. */
   readonly utilization?: number | undefined;
+  /** The stated growth. The run has the load and the data at its end. */
+  readonly period?: Period | undefined;
   readonly onStep?: OnStep;
 }
 
@@ -96,6 +101,10 @@ export async function reviewAsWritten(
   );
   const { machines, bill } = found;
 
+  const { period = NO_GROWTH } = options;
+  const peaks = await evidenceIn(runs, simulator);
+  const firstLimit = findFirstLimit(usageIn(runs.given, peaks, margin, period), period);
+
   const verdict = verdictOf(found, margin);
   const isResponseGiven = valueOfKey(values, 'drill.response') !== undefined;
   return {
@@ -129,6 +138,7 @@ export async function reviewAsWritten(
         ...new Set(bill.flatMap(({ monthly, priceKey }) => (monthly === null ? priceKey : []))),
       ],
       bill,
+      ...(firstLimit && { firstLimit }),
     },
     checks: verdict.checks,
     assumed: assumptionsOf(run),

@@ -24,6 +24,8 @@ export interface Margin {
 export const USUAL_CPU_TARGET = 0.5;
 /** Other resources than the CPU need this much reserve for checkpoints, vacuum and bursts. */
 const SAFE_UTILIZATION = 0.7;
+/** A volume is bought this many times as large as is needed today, if its vendor sells that. */
+export const ROOM = 1.5;
 /** A utilization that is printed as a default target still meets it. */
 export const ROUNDING = 0.005;
 /** A machine is taken to need at least this share of its corrected estimate. */

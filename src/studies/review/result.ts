@@ -119,6 +119,30 @@ export interface TopologyFigures {
   readonly hasBackups: boolean;
   readonly monthly: number | null;
   readonly bill: NonNullable<RunResult['bill']>;
+  /** Absent if no resource grows with the load or with time. */
+  readonly firstLimit?: FirstLimit;
+}
+
+/** The point at which a resource is full, or exceeds the margin. */
+export interface Limit {
+  /** For example `CPU`, `disk space`, `disk I/O`, `replay` or `network link to b`. */
+  readonly resource: string;
+  /** The server, pooler or client group that has it; null if it belongs to no single one. */
+  readonly server: string | null;
+  /** The transactions per second at the peak; null for a resource that fills with time. */
+  readonly load: number | null;
+  /** The days from today: 0 if it is reached, and null if no growth reaches it within ten years. */
+  readonly days: number | null;
+}
+
+/** The first resource to be full. */
+export interface FirstLimit extends Limit {
+  /** The share of it that is in demand today, which can exceed 1. */
+  readonly utilization: number;
+  /** The first resource to exceed the margin, which may be another one. */
+  readonly margin: Limit;
+  /** Present if the first one fills with time: the first to be full as the load rises. */
+  readonly byLoad?: Limit;
 }
 
 export interface WrittenFigures extends FailureFigures, TopologyFigures {

@@ -1,13 +1,14 @@
 /** The sentences and the table of a purchase specification. */
 
-import { counted, formatBytes, formatPercent, significant } from '../../../kernel/format.ts';
+import { counted, formatBytes, significant } from '../../../kernel/format.ts';
 import { quotedName } from '../../../measure/names.ts';
-import { formatDays, PERIOD_DAYS, periodText } from '../../../studies/designs/growth.ts';
+import { PERIOD_DAYS, periodText } from '../../../studies/designs/growth.ts';
 import { describeDrives } from '../../../studies/designs/purchase/server-lines.ts';
 import type { Purchase, SpecifiedServer } from '../../../studies/designs/purchase-result.ts';
 import type { ComparedDesign, DesignComparison } from '../../../studies/designs/result.ts';
 import { leadersOf } from '../../../studies/designs/winners.ts';
 import { listed } from '../../drill/wording.ts';
+import { limitSentences } from '../advice/first-limit.ts';
 import { cloudTitle, dollars, NO_FIGURE } from '../cells.ts';
 import type { Rows } from '../table.ts';
 
@@ -79,7 +80,7 @@ export function specificationNotes(purchase: Purchase, hasTable = true): string[
       ? ''
       : `✓ covers the need with its margin, and ${NO_FIGURE} is for you to check. `;
   return [
-    `${legend}${describePeriod(purchase)} ${describeLimit(purchase)}`,
+    [`${legend}${describePeriod(purchase)}`, ...limitSentences(purchase.firstLimit)].join(' '),
     ...describeWeights(purchase),
     describeRenting(purchase),
   ];
@@ -98,23 +99,6 @@ function describePeriod({ days, isPeriodAssumed, hasGrowth }: Purchase): string 
   const period = periodText(days);
   const start = isPeriodAssumed ? `This assumes ${period} (--period)` : `This covers ${period}`;
   return `${start} ${hasGrowth ? 'of growth' : 'without growth (--growth)'}.`;
-}
-
-function describeLimit({ firstLimit, quotePasses }: Purchase): string {
-  const { resource, utilization, daysOfMargin, daysUntilFull } = firstLimit;
-  const subject = `${quotePasses === null ? 'The' : 'Your machine’s'} ${resource}`;
-  const used = `${formatPercent(utilization)} used today`;
-  if (daysOfMargin === null) return `${subject} is nearest to its limit, and is ${used}.`;
-  if (daysUntilFull === 0) return `${subject} runs out first, and is too small already.`;
-  const margin =
-    daysOfMargin === 0
-      ? 'lacks its margin already'
-      : `loses its margin in ${formatDays(daysOfMargin)}`;
-  const isLater = daysUntilFull !== null && daysUntilFull > daysOfMargin;
-  const full = isLater ? [`is used up in ${formatDays(daysUntilFull)}`] : [];
-  // Wear starts at zero, which says nothing about the rate of writes.
-  const today = utilization > 0 ? [`is ${used}`] : [];
-  return `${subject} runs out first: it ${listed([...today, margin, ...full])}.`;
 }
 
 function describeRenting({ renting, days, quotePasses }: Purchase): string {

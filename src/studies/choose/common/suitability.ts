@@ -3,8 +3,9 @@
 import type { Instance } from '../../../hardware/presets/instances.ts';
 import { GIB } from '../../../hardware/sizes.ts';
 import type { Machine } from '../../../scenario/model.ts';
+import { ROOM } from '../../review/margin.ts';
 import type { Current } from '../current.ts';
-import { isLocal, neededBytes, ROOM } from '../volumes.ts';
+import { isLocal, neededBytes } from '../volumes.ts';
 
 /**
  * Memory is advised for this share of the working set, up to `mostBytes`, for the scans and the

@@ -2,9 +2,10 @@
 
 import { WARRANTY_DAYS } from '../../../hardware/presets/own-servers.ts';
 import { PAGE_BYTES } from '../../../hardware/sizes.ts';
-import { neededBytes, ROOM } from '../../choose/volumes.ts';
+import { neededBytes } from '../../choose/volumes.ts';
 import { reestimated } from '../../estimate/estimate.ts';
 import type { ServerEstimate } from '../../estimate/server.ts';
+import { ROOM } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { measuredIops } from '../choice/measured-iops.ts';
 

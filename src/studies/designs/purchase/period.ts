@@ -1,18 +1,13 @@
 /** The period for which hardware is bought, and the load and the data on each of its days. */
 
+import type { Period } from '../../review/period.ts';
 import type { Context } from '../choice/entries.ts';
 import { loadFactor, YEAR_DAYS } from '../growth.ts';
 
 /** Without growth, the period matters only for the cost, and is a usual term of depreciation. */
 const USUAL_DAYS = 3 * YEAR_DAYS;
 
-export interface Period {
-  readonly days: number;
-  /** Returns the load and the data on a day, as multiples of those that are compared. */
-  scaleOn(day: number): { readonly load: number; readonly data: number };
-}
-
-export function periodOf({ wishes, basis }: Context): Period {
+export function periodOf({ wishes, basis }: Pick<Context, 'wishes' | 'basis'>): Period {
   const { growth, application, period } = wishes;
   const insertDays = basis.current.bytesPerDay > 0 ? basis.growthDays : 0;
   const days = period ?? application?.grownDays ?? (growth ? YEAR_DAYS : insertDays || USUAL_DAYS);

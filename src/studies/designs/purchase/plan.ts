@@ -3,17 +3,18 @@
 import { cpuSecondsAt, cpuSecondsOf } from '../../../components/workloads/weight.ts';
 import { listed } from '../../../scenario/problem.ts';
 import { writeSize } from '../../../scenario/units.ts';
+import { findFirstLimit } from '../../review/limits/first-limit.ts';
 import { ROUNDING } from '../../review/margin.ts';
-import type { Simulator } from '../../simulator.ts';
+import type { Sample, Simulator } from '../../simulator.ts';
 import type { Parts } from '../candidates.ts';
 import type { Priced } from '../choice/appraisal.ts';
 import { confirmOffer } from '../choice/confirm.ts';
 import { type Context, estimateDesign, refusalOf } from '../choice/entries.ts';
 import type { Confirmed } from '../choice/trial.ts';
 import { hasMargin } from '../choice/trial.ts';
+import { usageOf } from '../choice/usage.ts';
 import type { Purchase, Renting } from '../purchase-result.ts';
 import type { ComparedDesign } from '../result.ts';
-import { findFirstLimit } from './first-limit.ts';
 import { measureNeeds } from './needs.ts';
 import { periodOf } from './period.ts';
 import { estimateRenting } from './renting.ts';
@@ -27,6 +28,7 @@ import {
 } from './server.ts';
 import { describeDrives, listServerLines } from './server-lines.ts';
 import { listSupportLines } from './support-lines.ts';
+import { listWear } from './wear.ts';
 
 export interface Plan {
   /** The server that the estimator has chosen from the list, before it was specified. */
@@ -37,6 +39,8 @@ export interface Plan {
   readonly renting: Renting | null;
   /** The run of the specified server, if it has had one. */
   readonly run: Confirmed | null;
+  /** The windows of the quote, or else of the specified server, once that has run. */
+  readonly windows?: readonly Sample[];
 }
 
 /**
@@ -75,12 +79,17 @@ export async function confirmPlan(
 ): Promise<{ found: Confirmed; plan: Plan }> {
   const { basis } = context;
   const ofQuote = plan.quoted && (await confirmOffer(plan.quoted, basis, simulator));
-  const checked = { ...plan, quoted: ofQuote?.corrected ?? null };
+  const checked = {
+    ...plan,
+    quoted: ofQuote?.corrected ?? null,
+    windows: ofQuote?.runs.windows ?? [],
+  };
   if (ofQuote && describePurchase(checked, context).quotePasses)
     return { found: ofQuote, plan: checked };
   const run = await confirmOffer(plan.first, basis, simulator, serverMaker(context));
   const specified = { server: specifyServer(run.candidate, context), chosen: run.corrected };
-  return { found: ofQuote ?? run, plan: { ...checked, specified, run } };
+  const found = ofQuote ?? run;
+  return { found, plan: { ...checked, specified, run, windows: found.runs.windows } };
 }
 
 /** Adds the specification to a design's result. A quote that fails a line fails the design. */
@@ -111,7 +120,8 @@ export function withPurchase(
   };
 }
 
-function describePurchase({ specified, quoted, renting, run }: Plan, context: Context): Purchase {
+function describePurchase(plan: Plan, context: Context): Purchase {
+  const { specified, quoted, renting, run, windows = [] } = plan;
   const { server, chosen } = specified;
   const { wishes, basis } = context;
   const period = periodOf(context);
@@ -124,6 +134,9 @@ function describePurchase({ specified, quoted, renting, run }: Plan, context: Co
   const { diskBytes, ratedBytesPerDay } = measureNeeds(chosen, days);
   const { usableBytes, dwpd } = server.drives;
   const holdsData = usableBytes >= diskBytes && dwpd * usableBytes >= ratedBytesPerDay;
+  const usage = usageOf(quoted ?? chosen, windows, period);
+  const wear = listWear(quoted ?? chosen, period, quoted ? (wishes.quote?.dwpd ?? null) : dwpd);
+  const limit = findFirstLimit({ ...usage, stocks: [...usage.stocks, ...wear] }, period);
   return {
     days,
     isPeriodAssumed: wishes.period === undefined,
@@ -134,11 +147,9 @@ function describePurchase({ specified, quoted, renting, run }: Plan, context: Co
     coresByWeight: scaleCores(chosen, context),
     lines,
     quotePasses: quoted && lines.every(({ quote }) => quote?.passes !== false),
-    firstLimit: findFirstLimit(
-      quoted ?? chosen,
-      period,
-      quoted ? (wishes.quote?.dwpd ?? null) : dwpd,
-    ),
+    ...(limit && {
+      firstLimit: { ...limit, daysOfMargin: limit.margin.days, daysUntilFull: limit.days },
+    }),
     renting,
   };
 }

@@ -10,10 +10,9 @@ import {
   significant,
 } from '../../../kernel/format.ts';
 import { keptMemoryBytes, wantedMemoryBytes } from '../../choose/common/suitability.ts';
-import { ROOM } from '../../choose/volumes.ts';
 import { loadOf, perSecondOf } from '../../estimate/demand.ts';
 import { cpuUnitOf } from '../../review/labels.ts';
-import { excessesOver } from '../../review/margin.ts';
+import { excessesOver, ROOM } from '../../review/margin.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import type { Quote } from '../machine.ts';
 import type { Drives, PurchaseLine } from '../purchase-result.ts';

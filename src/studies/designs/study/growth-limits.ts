@@ -4,10 +4,11 @@ import type { Instance } from '../../../hardware/presets/instances.ts';
 import { isOwnServer } from '../../../hardware/presets/own-servers.ts';
 import { counted, formatBytes } from '../../../kernel/format.ts';
 import { offersOn } from '../../choose/offers.ts';
-import { ROOM } from '../../choose/volumes.ts';
+import { dataBytesOn, storageLimitOf } from '../../review/limits/space.ts';
+import { ROOM } from '../../review/margin.ts';
+import { findFirstDay, type Period } from '../../review/period.ts';
 import { type Appraisal, appraise, type Need } from '../choice/appraisal.ts';
-import { findFirstDay, formatDays, YEAR_DAYS } from '../growth.ts';
-import type { Period } from '../purchase/period.ts';
+import { formatDays, YEAR_DAYS } from '../growth.ts';
 
 /** A move to another design takes long, so the answer looks this many periods ahead. */
 const PERIODS_AHEAD = 2;
@@ -24,22 +25,20 @@ export function describeGrowthLimits(chosen: Appraisal, period: Period): string[
   );
 }
 
-function describeStorageLimit(
-  { need, offer }: Appraisal,
-  { days, scaleOn }: Period,
-): string | null {
-  const { dataBytes, bytesPerDay, walBytes } = need.current;
+function describeStorageLimit({ need, offer }: Appraisal, period: Period): string | null {
+  const { current } = need;
   const bytesOn = (day: number): number =>
-    scaleOn(day).data * dataBytes + day * bytesPerDay + (offer.disk ? walBytes : 0);
-  const lastDay = PERIODS_AHEAD * days;
+    dataBytesOn(current, period, day) + (offer.disk ? current.walBytes : 0);
+  const lastDay = PERIODS_AHEAD * period.days;
   // A volume is at its limit once it can no longer be bought with the usual free space.
   const wanted = (offer.disk ? ROOM : 1) * bytesOn(lastDay);
   if (bytesOn(lastDay) <= bytesOn(0) || wanted <= (offer.disk?.bytes ?? 0)) return null;
 
-  const { name, mostDataBytes, largestStorageBytes = Infinity } = need.outline.parts.design.hosting;
+  const { hosting } = need.outline.parts.design;
+  const { name, mostDataBytes } = hosting;
   const most = offer.disk
     ? Math.max(offer.disk.bytes ?? 0, findLargestDisk(need, wanted))
-    : (mostDataBytes ?? largestStorageBytes);
+    : storageLimitOf(hosting);
   if (wanted <= most) return null;
   const day = findFirstDay((each) => bytesOn(each) > most, LATEST_DAY);
   if (!day) return null;

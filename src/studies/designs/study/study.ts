@@ -13,6 +13,7 @@ import type { Run } from '../../../scenario/variants.ts';
 import { mapValues } from '../../baseline/scenario-copies.ts';
 import { regionsOf } from '../../failover/region-loss.ts';
 import { machineName } from '../../review/labels.ts';
+import { findFirstLimit } from '../../review/limits/first-limit.ts';
 import type { Margin } from '../../review/margin.ts';
 import type { Simulator } from '../../simulator.ts';
 import { missedOf } from '../../verdicts/judge.ts';
@@ -28,6 +29,7 @@ import { estimateDesign, refusalOf } from '../choice/entries.ts';
 import { failureLoadOf } from '../choice/expected-review.ts';
 import { optionsAround } from '../choice/neighbours.ts';
 import { findSlowRecovery } from '../choice/recovery-time.ts';
+import { usageOf } from '../choice/usage.ts';
 import { confirmedFailures, estimatedFailures } from '../failures/index.ts';
 import type { DesignOptions } from '../options.ts';
 import { describeSites, inOwnTerms } from '../own-designs.ts';
@@ -293,9 +295,20 @@ export class Study implements Context {
       warningDetails: warningsOn(examined, basis),
       scenario: scenario && withDesignAssumptions(given.values, scenario, built, true),
     };
-    const result = inOwnTerms(withPurchase(design, plan, this), this.wishes);
+    const whole = this.withFirstLimit(withPurchase(design, plan, this), examined);
+    const result = inOwnTerms(whole, this.wishes);
     const gap = this.gapOf(examined, design.checks);
     return { name, parts, asked, plan, refusedCopy, examined, result, gap };
+  }
+
+  /** A purchase has its own first limit, which may be the memory or the wear of the drives. */
+  private withFirstLimit(design: ComparedDesign, { chosen, confirmed }: Examined): ComparedDesign {
+    const period = periodOf(this);
+    const firstLimit =
+      design.purchase?.firstLimit ??
+      findFirstLimit(usageOf(chosen, confirmed?.runs.windows ?? [], period), period);
+    if (!design.figures || !firstLimit) return design;
+    return { ...design, figures: { ...design.figures, firstLimit } };
   }
 }
 

@@ -8,6 +8,7 @@ import type { Basis } from '../basis/basis.ts';
 import { builtOn } from '../choice/confirm.ts';
 import { examineDesigns } from '../comparison/compare.ts';
 import type { DesignOptions } from '../options.ts';
+import { periodOf } from '../purchase/period.ts';
 import type { Examined } from '../study/figures.ts';
 
 /** Adds the recovery to the review by which each machine was confirmed. Throws `CannotStudy`. */
@@ -19,6 +20,7 @@ export async function reviewDesigns(
   const { seed, availability, onStep, utilization } = options;
   const sizing = { ...options, availability: false, scaling: false, sensitivity: false };
   const { comparison, shown, basis } = await examineDesigns(reference, simulator, sizing, true);
+  const period = periodOf({ wishes: options, basis });
   const all: Reviewed[] = [];
   for (const { name, summary, reason, warningDetails } of comparison.designs) {
     const examined = shown.find((each) => each.name === name)?.examined;
@@ -33,7 +35,12 @@ export async function reviewDesigns(
 
     const asked = { ...named, availability: availability !== false, ...(onStep && { onStep }) };
     const earlier = { runs: examined?.confirmed?.runs, defaultLimit: basis.defaultLimit };
-    const review = await reviewAsWritten(run, simulator, { ...asked, utilization }, earlier);
+    const review = await reviewAsWritten(
+      run,
+      simulator,
+      { ...asked, utilization, period },
+      earlier,
+    );
     const ofRuns = review.warningDetails.map(({ code }) => code);
     const ofSizing = warningDetails.filter(
       ({ code }) => code === 'ignored-key' || !ofRuns.includes(code),

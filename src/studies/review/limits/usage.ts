@@ -1,0 +1,72 @@
+/** Collects from the runs of a review how a topology uses its resources. */
+
+import { serviceOf } from '../../../components/services/lookup.ts';
+import { hostingOf } from '../../../components/wiring/catalog.ts';
+import { entriesAt } from '../../../components/wiring/values.ts';
+import { isMap } from '../../../scenario/expand/expansion.ts';
+import type { Machine } from '../../../scenario/model.ts';
+import { hasTablesOnDisk, machineOf } from '../../../scenario/server-machine.ts';
+import type { Run } from '../../../scenario/variants.ts';
+import type { Baseline } from '../../baseline/baseline.ts';
+import { bytesOn } from '../../baseline/growth.ts';
+import { calibratedBy, demandAt } from '../../estimate/calibration.ts';
+import { reestimated } from '../../estimate/estimate.ts';
+import { topologyFrom } from '../../estimate/topology.ts';
+import type { Simulator } from '../../simulator.ts';
+import type { LoadRuns } from '../load.ts';
+import type { Margin } from '../margin.ts';
+import type { Period } from '../period.ts';
+import { hasSteadySize } from '../size-section.ts';
+import type { Stock, Usage } from './first-limit.ts';
+import { listGauges, loadIn, type PeakEvidence } from './gauges.ts';
+import { diskSpaceOf, storageOf } from './space.ts';
+
+/** Returns each peak's window, with the estimate that it has corrected. */
+export async function evidenceIn(load: LoadRuns, simulator: Simulator): Promise<PeakEvidence[]> {
+  const { baseline } = load.everyJob;
+  const topology = topologyFrom(baseline.run);
+  const peaks: PeakEvidence[] = [];
+  for (const [i, peak] of baseline.peaks.entries()) {
+    const [demand, window] = [await demandAt(baseline, peak, simulator), load.windows[i] ?? peak];
+    peaks.push({ offered: reestimated(calibratedBy(window, demand, topology), demand), window });
+  }
+  return peaks;
+}
+
+export function usageIn(
+  baseline: Baseline,
+  peaks: readonly PeakEvidence[],
+  margin: Margin,
+  period: Period,
+): Usage {
+  return {
+    load: Math.max(...peaks.map(({ offered }) => loadIn(offered))),
+    gauges: peaks.flatMap((each) => listGauges(each, margin)),
+    stocks: listStocks(baseline, period),
+  };
+}
+
+function listStocks({ run, peaks: [peak], data }: Baseline, period: Period): Stock[] {
+  const { scenario, values } = run;
+  const servers = [...scenario.servers.values()];
+  const sizes = servers.map(({ name }) => bytesOn(peak?.result.metrics ?? {}, name));
+  return servers.flatMap((server, i) => {
+    const share = (sizes[i] ?? 0) / Math.max(1, ...sizes);
+    const own = {
+      dataBytes: share * data.bytes,
+      bytesPerDay: hasSteadySize(values) ? 0 : share * data.bytesPerDay,
+      walBytes: server.settings.max_wal_size,
+    };
+    const machine = machineOf(scenario, server.name);
+    if (hasTablesOnDisk(scenario, server))
+      return hasKnownSize(run, machine) ? diskSpaceOf(server.name, own, machine, period) : [];
+    const service = serviceOf(scenario, server);
+    return service ? storageOf(server.name, own, hostingOf(service.name), period) : [];
+  });
+}
+
+/** A disk's default size says nothing about the user's disk. */
+function hasKnownSize({ values }: Run, { name, disk, instance }: Machine): boolean {
+  const stated = entriesAt(values, 'hardware').find(([each]) => each === name)?.[1]['disk'];
+  return (isMap(stated) && 'size' in stated) || disk.sizeBytes === instance?.local?.bytes;
+}
