@@ -1,9 +1,10 @@
 /** What the answer of a comparison must not leave to its tables or to --verbose. */
 import { expect, test } from 'vitest';
 import { answerText, rejectionLines } from '../../src/report/designs/answer.ts';
+import { designHeadline } from '../../src/report/designs/changes/headline.ts';
 import { weightRows } from '../../src/report/designs/weights.ts';
 import { measureGap } from '../../src/studies/designs/study/misses.ts';
-import { comparison, design } from './design-fixtures.ts';
+import { comparison, design, verdictOnToday } from './design-fixtures.ts';
 
 test.each([
   [40, undefined],
@@ -43,10 +44,13 @@ test('a light request that equals a typical one has no row', () => {
 
 test('today’s server is priced at the same data as the recommendation', () => {
   const today = { design: 'rds', machine: 'old', monthly: 50, cpu: 0.4 };
-  const todaysVerdict = { objection: null, meetsRequirements: true, grown: { monthly: 90 } };
-  expect(answerText(comparison([design('rds', 'meets')], { today, todaysVerdict }))).toMatch(
-    /\$90 a month once the data has grown.* The extra \$10 /,
-  );
+  const todaysVerdict = verdictOnToday({ grown: { monthly: 90 } });
+  const found = comparison([design('rds', 'meets')], { today, todaysVerdict });
+  expect(answerText(found)).toContain('$90 a month once the data has grown');
+  expect(designHeadline(found, null)).toEqual([
+    expect.stringMatching(/^`rds` costs about \$10 a month more than today’s server after the/),
+    'The figures of today’s server after the growth are estimates.',
+  ]);
 });
 
 test('a server without backups is said to lose all data, and not the last commits', () => {

@@ -51,6 +51,12 @@ export const curve = (by, loads, more = {}) => ({
   points: loads.map((load) => ({ load, monthly: 50 + load / 4, machine: 'm', count: 0 })),
 });
 
+/** Returns the verdict on a server that suffices and has the figures of `design`. */
+export const verdictOnToday = (more = {}) => ({
+  ...{ objection: null, meetsRequirements: true, cpu: 0.4 },
+  ...{ figures: design('today', 'meets').figures, ...more },
+});
+
 export const USUAL = {
   cloud: 'aws',
   isSelfManaged: false,

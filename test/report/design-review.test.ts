@@ -6,7 +6,7 @@ import { reviewRows } from '../../src/report/designs/review.ts';
 import { renderComparison } from '../../src/report/designs/terminal/text.ts';
 import { recoveryRows } from '../../src/report/designs/written/recovery.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
-import { comparison, design } from './design-fixtures.ts';
+import { comparison, design, verdictOnToday } from './design-fixtures.ts';
 
 const upTo = (worst) => (worst === null ? null : { least: 0, typical: worst / 2, worst });
 const row = (loss, method, down, lost, canLoseCommits = lost !== 0) => ({
@@ -43,7 +43,7 @@ test.each([
 });
 
 test.each([80, 100])('in %i columns the review and the tables of the designs agree', (width) => {
-  const [, main, ofZone, , table] = renderComparison(found, plainStyle(width)).split('\n\n');
+  const [, , main, ofZone, , table] = renderComparison(found, plainStyle(width)).split('\n\n');
   expect(table).toMatch(/a host is lost +failover +60 s +none +no +yes/);
   expect(table).toContain('RTO 150 s and RPO 1 min');
   expect(ofZone).toMatch(/if a zone is lost.*\n.*remote-replica +failover +90 s/);
@@ -58,8 +58,8 @@ test('the page names the limits, and folds a rejected design', () => {
     '<details>',
   );
   expect(open).toMatch(/\(RTO\)<\/dt><dd>150 s.*\(RPO\)<\/dt><dd>1 min/);
-  expect(open).not.toContain('rejected');
-  expect(folded).toContain('rejected');
+  expect(open).not.toContain('scope="row">rejected');
+  expect(folded).toContain('scope="row">rejected');
 });
 
 test('the page gives the worst value, the typical one, the basis and the state afterwards', () => {
@@ -142,11 +142,11 @@ test('a design that is slow after a lost host yields to another, or the opening 
 
 test.each([
   [10, '100 GiB', 'so keep it'],
-  [90, '900 GiB', 'The extra $80 a month buys storage of 900 GiB instead of 100 GiB'],
+  [90, '900 GiB', 'Its price includes storage of 900 GiB instead of 100 GiB'],
 ])('today’s machine with $%i for %s: %s', (monthly, disk, expected) => {
   const storage = { disk: '100 GiB', monthly: 10 };
   const today = { design: 'rds', machine: 'm', monthly: 100, cpu: 0.4, storage };
-  const todaysVerdict = { objection: null, meetsRequirements: true, isLossless: true };
+  const todaysVerdict = verdictOnToday();
   const figures = { monthly: 90 + monthly, disk, bill: [{ category: 'storage', monthly }] };
 
   expect(
@@ -204,11 +204,11 @@ test.each([0, 18, 22, 26])('beside %i cautions, the guessed load and size stay',
   expect(text.includes('$777')).toBe(text.includes('--cpu-time'));
 });
 
-test('the cheaper choice claims only the goal that it shares, and states its lost data', () => {
+test('the summary says what a cheaper named design gives up', () => {
   const figures = { monthly: 50, review: [row('host', 'restore', 600, 300)] };
   const text = summaryOf([best, design('lone', 'meets', figures)]);
-  expect(text).toMatch(/fails over by itself.*`lone` meets the requirements too, at \$50/);
-  expect(text).toMatch(/`lone` .* no automatic failover.* can lose 5 min of commits/);
+  expect(text).toMatch(/`lone` costs \$50 a month less .* lost data rises from none to 5 min/);
+  expect(text).toContain('`lone` costs less, but has no automatic failover');
 });
 
 test('with an RPO of 0, the answer says when commits go on without a synchronous copy', () => {

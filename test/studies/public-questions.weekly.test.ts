@@ -19,6 +19,11 @@ test.each(sampleOf(QUESTIONS, 10))('$source', ({ options, design, status }) => {
   const text = ended.stdout.trim();
 
   expect([ended.status, /^How (\S+) recovers/m.exec(text)?.[1] ?? null]).toEqual([status, design]);
-  expect(text.split('\n').length).toBeLessThanOrEqual(40);
-  expect(text.split(/\s+/).length).toBeLessThanOrEqual(350);
+  // The changes of several named designs stand in the second paragraph, and may fill the screen.
+  const paragraphs = text.split('\n\n');
+  const hasSeveral = (paragraphs[1]?.match(/^`\S+` (costs|has no price)/gm) ?? []).length > 1;
+  const rest = paragraphs.toSpliced(1, Number(hasSeveral)).join('\n\n');
+  expect(text.split('\n').length).toBeLessThanOrEqual(45);
+  expect(rest.split('\n').length).toBeLessThanOrEqual(40);
+  expect(rest.split(/\s+/).length).toBeLessThanOrEqual(350);
 });

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { answerText } from '../../src/report/designs/answer.ts';
+import { designHeadline } from '../../src/report/designs/changes/headline.ts';
 import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import {
   applicationToday,
@@ -59,8 +60,10 @@ test.each([
 
 test('a dearer design says what it buys, and growth can outrun today’s server', async () => {
   const [texts, designs] = [{ server: 'db.m6g.large', cpu: '55%' }, ['rds', 'rds-multi-az']];
-  expect(answerText(await ask(texts, designs))).toMatch(
-    /Today’s \S+ suffices.*The extra \$\d+ a month buys automatic failover/,
+  const found = await ask(texts, designs);
+  expect(answerText(found)).toMatch(/Today’s \S+ suffices/);
+  expect(designHeadline(found, null)[0]).toMatch(
+    /`rds-multi-az` costs about \$\d+ a month more than today’s server.* downtime falls/,
   );
   expect(answerText(await ask({ ...texts, growth: '2x/year' }, designs))).toMatch(
     /Today’s \S+ does not suffice/,

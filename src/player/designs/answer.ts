@@ -4,6 +4,7 @@ import { assumptionRows, otherWarnings } from '../../report/assumptions.ts';
 import { ladderSection } from '../../report/designs/advice/ladder.ts';
 import { answerText, cautionLines, rejectionLines } from '../../report/designs/answer.ts';
 import { dollars } from '../../report/designs/cells.ts';
+import { designHeadline } from '../../report/designs/changes/headline.ts';
 import { comparisonCharts } from '../../report/designs/charts.ts';
 import { withConnections } from '../../report/designs/diagram.ts';
 import { explainedOf, featuredOf, MOST_ROWS } from '../../report/designs/featured.ts';
@@ -64,7 +65,9 @@ export function quickAnswer(comparison: DesignComparison): Answer {
   const built = comparison.designs.filter(isBuilt);
   return {
     question: questionText(comparison),
-    answer: withoutFlags(answerText(comparison)),
+    answer: withoutFlags(
+      [answerText(comparison), ...designHeadline(comparison, null, false)].join(' '),
+    ),
     cautions: [...cautionLines(comparison), ...rejectionLines(comparison)].map(withoutFlags),
     ladder: ladderSection(comparison)?.text ?? '',
     review: reviewSection(findReviewed(comparison), comparison, RESPONSE_REMEDY)?.text ?? '',

@@ -53,7 +53,7 @@ import {
 import { cautionsOf, remarkLines } from './remarks.ts';
 import { spareCondition } from './review.ts';
 import { inTermsOf, sitesSentence } from './sites.ts';
-import { describeChange, describeToday, keepsToday } from './today.ts';
+import { describeHardware, describeToday, keepsToday } from './today.ts';
 import { reasonLines } from './wording.ts';
 
 /** Each completes "it ..." for a design that breaks the rule; null if that needs no mention. */
@@ -182,7 +182,7 @@ function recommending(
     (specified ? describeServers(specified) : purchaseText(figures)) + priceClause(best);
   const drawbacks = drawbacksOf(advice, best, comparison);
   const qualifications = [
-    describeChange(comparison, best),
+    describeHardware(comparison, best),
     drawbacks && `However, it ${drawbacks}.`,
     comparison.requiredSurvival?.rpo === 0 ? describeLostStandby(figures) : '',
     advice.keeps === null ? todaysMissSentence(comparison) : '',
@@ -304,23 +304,17 @@ function timersSentence({ name, figures }: BuiltDesign, comparison: DesignCompar
   );
 }
 
-/**
- * Says what a cheaper design gives up: the ladder's design without failover, or else the cheaper
- * choice among the named ones. Empty if there is none.
- */
+/** Says what the ladder's cheaper design without failover gives up. Empty if there is none. */
 export function describeCheaper(comparison: DesignComparison): string {
-  const { designs, ladder, recommendation, isNamed } = comparison;
+  const { designs, ladder, isNamed } = comparison;
   const [best] = leadersOf(comparison);
   const rung = ladder.find(({ level }) => level === 'no-failover');
   const single = best?.figures.isSelfManaged ? rung?.selfManaged : rung?.managed;
-  const advice = isNamed
-    ? recommendation?.cheaper
-    : single && { design: single.design, givesUp: ['failover' as const] };
-  const cheaper = designs.filter(isBuilt).find(({ name }) => name === advice?.design);
-  if (!advice || !best || !cheaper || cheaper === best) return '';
-  if (!isNamed && !failsOver(best.figures)) return '';
+  const cheaper = designs.filter(isBuilt).find(({ name }) => name === single?.design);
+  if (isNamed || !best || !cheaper || cheaper === best || !failsOver(best.figures)) return '';
   if ((cheaper.figures.monthly ?? 0) >= (best.figures.monthly ?? Infinity)) return '';
 
+  const advice = { design: cheaper.name, givesUp: ['failover' as const] };
   const drawbacks = drawbacksOf(advice, cheaper, comparison);
   const but = drawbacks && `, but it ${drawbacks}`;
   // It shares only this goal with the recommended design, and not that one's other merits.

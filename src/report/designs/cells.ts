@@ -12,6 +12,19 @@ export const NO_FIGURE = '–';
 
 export const SPARE_NOTE = 'A time with + starts once a spare machine is ready; none is included.';
 
+/** A bill has estimated traffic and backups, so a difference below this share of it is noise. */
+const SAME_BILL = 0.02;
+/** Loads count as the same if they differ by less than this share. */
+const SAME_LOAD = 0.05;
+
+export function isSameBill(reference: number, monthly: number): boolean {
+  return Math.abs(monthly - reference) < Math.max(1, SAME_BILL * reference);
+}
+
+export function isSameLoad(reference: number, load: number): boolean {
+  return Math.abs(load - reference) <= SAME_LOAD * reference;
+}
+
 type Judged = Pick<ComparedDesign, 'name' | 'status' | 'reason'>;
 
 /** Returns `✗` for a design that fails or is expected to, and `?` for an undecided one. */

@@ -26,6 +26,7 @@ import { topologySvg } from '../topology/svg.ts';
 import { ladderSection } from './advice/ladder.ts';
 import { answerText, cautionLines, rejectionLines } from './answer.ts';
 import { availabilityRange, hardwareText, markOf } from './cells.ts';
+import { designHeadline, writtenHeadline } from './changes/headline.ts';
 import { CHARTS_CSS, comparisonCharts } from './charts.ts';
 import { withShownOptions } from './choice.ts';
 import { diagramOf, withConnections } from './diagram.ts';
@@ -58,7 +59,7 @@ import { legendText, noteParagraphs, reasonLines, workloadNote } from './wording
 import { besideOf, type Comparison, fileVerdict, withFileNotes } from './written/beside.ts';
 import { sideBySideSection, writtenSection } from './written/sections.ts';
 import { listBuilt, sideBySideRows } from './written/tables.ts';
-import { conditionText, matchSentences, verdictSentences } from './written/wording.ts';
+import { conditionText, matchSentences } from './written/wording.ts';
 
 /** A page has room for this many designs beside a file's own topology. */
 const MOST_BESIDE = 4;
@@ -101,7 +102,7 @@ function writtenContents(comparison: WrittenComparison, scenarios: Scenarios): C
   const warnings = otherWarnings(comparison);
   return {
     facts: 'Each topology was simulated as it is written.',
-    answer: inLines(verdictSentences(comparison.designs).map(withCodeSpans)),
+    answer: inLines(writtenHeadline(comparison).map(withCodeSpans)),
     caveat: matchSentences(comparison).join(' '),
     standing: standingOf(comparison),
     sections: [
@@ -142,7 +143,11 @@ function designContents(comparison: Comparison, scenarios: Scenarios): Contents 
   );
   return {
     facts: questionText(comparison),
-    answer: inLines([fileVerdict(comparison), answerText(comparison)].filter(Boolean).map(prose)),
+    answer: inLines(
+      [fileVerdict(comparison), answerText(comparison), ...designHeadline(comparison, beside)]
+        .filter(Boolean)
+        .map(prose),
+    ),
     caveat: withoutFlags(caveats.join(' ')),
     standing: hasPassed ? 'held' : isOpen ? 'inconclusive' : 'failed',
     sections: [

@@ -1,29 +1,20 @@
-/** Says whether today's server suffices, and what a dearer recommendation buys. */
+/** Says whether today's server suffices, and how the recommended hardware differs from it. */
 
 import { counted, formatBytes, formatPercent, significant } from '../../kernel/format.ts';
 import { quotedName } from '../../measure/names.ts';
 import type { DesignComparison, TodaysRow, TodaysVerdict } from '../../studies/designs/result.ts';
-import {
-  type BuiltDesign,
-  failsOver,
-  isLossless,
-  storageCost,
-} from '../../studies/designs/winners.ts';
+import { type BuiltDesign, storageCost } from '../../studies/designs/winners.ts';
 import { listed } from '../drill/wording.ts';
-import { dollars } from './cells.ts';
+import { dollars, isSameBill } from './cells.ts';
 
-/** Today's bill is an estimate, so a difference below this share of it is not named. */
-const SAME_BILL = 0.02;
 /** Machines of one size differ by up to this share of their memory, which is no gain. */
 const SAME_MEMORY = 0.1;
 /** A smaller gain in the speed of a vCPU is not worth naming. */
 const SAME_SPEED = 0.15;
 
 /** Says whether today's server suffices; empty without a verdict on today's server. */
-export function describeToday(
-  { today, todaysVerdict, application }: DesignComparison,
-  best?: BuiltDesign,
-): string {
+export function describeToday(comparison: DesignComparison, best?: BuiltDesign): string {
+  const { today, todaysVerdict, application } = comparison;
   if (!today) return application && best ? describeUnmeasured(best) : '';
   if (!todaysVerdict) return '';
   const { objection, meetsRequirements, grown } = todaysVerdict;
@@ -33,7 +24,7 @@ export function describeToday(
     return `${subject} carries the load, but its design misses a requirement.`;
 
   const later = { ...today, ...grown };
-  if (best && isUnchanged(later, best))
+  if (best && isUnchanged(comparison, best))
     return grown
       ? `${subject} suffices for this load, so keep it and let its storage grow.`
       : `${subject} suffices for this load, so keep it.`;
@@ -43,9 +34,23 @@ export function describeToday(
 }
 
 /** Whether the recommendation is today's server as it is. */
-export function keepsToday({ today, todaysVerdict }: DesignComparison, best: BuiltDesign): boolean {
-  if (!today || !todaysVerdict?.meetsRequirements || todaysVerdict.objection !== null) return false;
-  return isUnchanged({ ...today, ...todaysVerdict.grown }, best);
+export function keepsToday(comparison: DesignComparison, best: BuiltDesign): boolean {
+  const { meetsRequirements, objection } = comparison.todaysVerdict ?? {};
+  return meetsRequirements === true && objection === null && isUnchanged(comparison, best);
+}
+
+/** Whether a design is today's, on today's machine and at no higher price. */
+export function isUnchanged(
+  { today, todaysVerdict }: DesignComparison,
+  { name, figures }: BuiltDesign,
+): boolean {
+  if (!today || name !== today.design || figures.machine !== today.machine) return false;
+  return !isDearer((todaysVerdict?.grown ?? today).monthly, figures.monthly);
+}
+
+function isDearer(reference: number | null, monthly: number | null): boolean {
+  if (reference === null || monthly === null) return false;
+  return monthly > reference && !isSameBill(reference, monthly);
 }
 
 /** Without a measured utilization, today's server gets an estimate and no verdict. */
@@ -57,28 +62,23 @@ function describeUnmeasured({ name, options }: BuiltDesign): string {
   return `Today’s ${own.machine} would be ${state} in ${quotedName(name)}; that was not measured.`;
 }
 
-/** Compares the recommendation with a server that carries the load; empty for any other. */
-export function describeChange(
-  { today: measured, todaysVerdict }: DesignComparison,
-  best: BuiltDesign,
-): string {
-  const today = measured && { ...measured, ...todaysVerdict?.grown };
-  if (!today || todaysVerdict?.objection !== null || isUnchanged(today, best)) return '';
-  const gains = listed(listGains(today, todaysVerdict, best));
-  const { monthly } = best.figures;
-  if (monthly === null || today.monthly === null) return gains && `The change buys ${gains}.`;
+/** Says what the recommended hardware adds to a server that carries the load, or relies on. */
+export function describeHardware(comparison: DesignComparison, best: BuiltDesign): string {
+  const { today: measured, todaysVerdict } = comparison;
+  if (!measured || todaysVerdict?.objection !== null || isUnchanged(comparison, best)) return '';
+  const today = { ...measured, ...todaysVerdict.grown };
+  const { memoryBytes, replicas, monthly } = best.figures;
+  if (!isDearer(today.monthly ?? 0, monthly)) return describeShrinking(today, todaysVerdict, best);
 
-  const extra = monthly - today.monthly;
-  if (Math.abs(extra) < SAME_BILL * today.monthly)
-    return `It costs about the same${todaysVerdict.grown ? '' : ' as today'}.`;
-  if (extra < 0) {
-    const shrinking = describeShrinking(today, todaysVerdict, best);
-    return `It saves about ${dollars(-extra)} a month.${shrinking}`;
-  }
-  return `The extra ${dollars(extra)} a month buys ${gains || 'no more CPU power or memory'}.`;
+  const additions = [
+    memoryBytes > (1 + SAME_MEMORY) * today.memoryBytes && `${formatBytes(memoryBytes)} of memory`,
+    describeMoreStorage(today, best),
+    replicas > 0 && !today.design.includes('+replica') && counted(replicas, 'read replica'),
+  ].flatMap((each) => each || []);
+  return additions.length > 0 ? `Its price includes ${listed(additions)}.` : '';
 }
 
-/** Says what a machine with fewer vCPUs relies on; empty for any other. */
+/** Says what a machine with fewer but faster vCPUs relies on; empty for any other. */
 function describeShrinking(
   today: TodaysRow,
   { cpu }: TodaysVerdict,
@@ -87,26 +87,17 @@ function describeShrinking(
   const { vcpus, cpuUtilization, replicas, workers, sizes } = figures;
   if (vcpus >= today.vcpus || replicas > 0 || workers > 0 || sizes) return '';
   const speedup = (today.vcpus * cpu) / (vcpus * cpuUtilization);
+  if (!(speedup > 1 + SAME_SPEED)) return '';
   const unit = figures.cloud === 'own' ? 'CPU' : 'vCPU';
-  const rating =
-    speedup > 1 + SAME_SPEED
-      ? `, if each ${unit} does ${significant(speedup, 2)} times the work of today’s; ` +
-        'test that first'
-      : '';
   return (
-    ` Its ${counted(vcpus, unit)} will be ${formatPercent(cpuUtilization)} busy, against ` +
-    `${formatPercent(cpu)} of today’s ${today.vcpus}${rating}.`
+    `Each of its ${counted(vcpus, unit)} must do ${significant(speedup, 2)} times the work of ` +
+    `one of today’s ${today.vcpus}; test that first.`
   );
-}
-
-function isUnchanged(today: TodaysRow, { name, figures }: BuiltDesign): boolean {
-  const isDearer = (figures.monthly ?? 0) >= (1 + SAME_BILL) * (today.monthly ?? Infinity);
-  return name === today.design && figures.machine === today.machine && !isDearer;
 }
 
 function describeMoreStorage(today: TodaysRow, { name, figures }: BuiltDesign): string | null {
   const { storage, design } = today;
-  if (!storage || storageCost(figures.bill) <= (1 + SAME_BILL) * storage.monthly) return null;
+  if (!storage || !isDearer(storage.monthly, storageCost(figures.bill))) return null;
 
   // Another design may only pay for more copies of the same data.
   if (figures.disk === null || storage.disk === null)
@@ -114,20 +105,4 @@ function describeMoreStorage(today: TodaysRow, { name, figures }: BuiltDesign): 
   return figures.disk === storage.disk
     ? null
     : `storage of ${figures.disk} instead of ${storage.disk}`;
-}
-
-function listGains(today: TodaysRow, verdict: TodaysVerdict, best: BuiltDesign): string[] {
-  const { figures } = best;
-  const { cpuUtilization, memoryBytes, replicas } = figures;
-  const [before, after] = [verdict.cpu, cpuUtilization].map((each) => formatPercent(each));
-  const isLessBusy = figures.machine !== today.machine && cpuUtilization < verdict.cpu;
-  return [
-    failsOver(figures) && !verdict.failsOver && 'automatic failover',
-    isLossless(figures) && !verdict.isLossless && 'commits that outlive their host',
-    !verdict.meetsRequirements && 'a design that meets the requirements',
-    isLessBusy && before !== after && `a peak of ${after} CPU instead of ${before}`,
-    memoryBytes > (1 + SAME_MEMORY) * today.memoryBytes && `${formatBytes(memoryBytes)} of memory`,
-    describeMoreStorage(today, best),
-    replicas > 0 && !today.design.includes('+replica') && counted(replicas, 'read replica'),
-  ].flatMap((each) => each || []);
 }

@@ -182,6 +182,11 @@ export interface TodaysVerdict {
   /** Whether a standby takes over from a lost host, and whether every commit outlives that host. */
   readonly failsOver: boolean;
   readonly isLossless: boolean;
+  /** The estimates with which the designs are compared. */
+  readonly figures: Pick<
+    DesignFigures,
+    'cloud' | 'isSelfManaged' | 'readLatency' | 'writeLatency' | 'unsplitLatency' | 'review'
+  >;
 }
 
 /** The cost of one design against the load, with the same data. */

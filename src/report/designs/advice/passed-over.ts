@@ -31,14 +31,12 @@ const LEVEL_RULES: readonly RuleName[] = ['failover', 'lossless'];
 
 /** Returns a sentence for each reason. Unless `isFull`, it covers only the summary's designs. */
 export function passedOverLines(comparison: DesignComparison, isFull = false): string[] {
-  const { designs, recommendation, isNamed } = comparison;
+  const { designs, recommendation } = comparison;
   const shown = isFull ? designs.filter(isBuilt) : featuredOf(comparison, MOST_ROWS);
-  const isSaid = (design: string, rule: RuleName) =>
-    (isNamed && design === recommendation?.cheaper?.design) ||
-    (hasLadder(comparison) && LEVEL_RULES.includes(rule));
+  const isSaid = (rule: RuleName) => hasLadder(comparison) && LEVEL_RULES.includes(rule);
   const reasoned = (recommendation?.passedOver ?? []).flatMap(({ design, rule }) => {
     const found = shown.find(({ name }) => name === design);
-    if (!found || (!isFull && isSaid(design, rule))) return [];
+    if (!found || (!isFull && isSaid(rule))) return [];
     return [{ name: design, reason: `costs less, but ${REASONS[rule](found.figures)}.` }];
   });
   const asSubject = (names: string, count: number) => (count > 1 ? `Each of ${names}` : names);

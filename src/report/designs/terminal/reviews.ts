@@ -5,16 +5,11 @@ import type { BuiltTopology, WrittenComparison } from '../../../studies/review/r
 import { assumptionLines, assumptionRows } from '../../assumptions.ts';
 import { studyWarningLines } from '../../terminal/study-warnings.ts';
 import type { Style } from '../../terminal/style.ts';
+import { writtenHeadline } from '../changes/headline.ts';
 import { describeQuestion } from '../written/question.ts';
 import { causeLines, recoveryRows } from '../written/recovery.ts';
 import { groupRows, listBuilt, serverRows, sideBySideRows } from '../written/tables.ts';
-import {
-  checkLines,
-  conditionText,
-  matchSentences,
-  noteSentences,
-  verdictSentences,
-} from '../written/wording.ts';
+import { checkLines, conditionText, matchSentences, noteSentences } from '../written/wording.ts';
 import { type Block, indented, paragraphs, titled, withMisses } from './blocks.ts';
 import { fitted } from './text-table.ts';
 
@@ -27,7 +22,7 @@ export function writtenBlocks(
   const built = listBuilt(comparison.designs);
   return [
     [
-      ...paragraphs(verdictSentences(comparison.designs), style),
+      ...paragraphs(writtenHeadline(comparison), style),
       ...paragraphs(matchSentences(comparison), style).map(style.doubtful),
     ],
     built.length > 1 ? fitted(sideBySideRows(built), style) : [],

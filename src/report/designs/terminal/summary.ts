@@ -10,6 +10,8 @@ import { type Style, wrap } from '../../terminal/style.ts';
 import { hasLadder } from '../advice/ladder.ts';
 import { passedOverLines } from '../advice/passed-over.ts';
 import { describeCheaper, rejectionLines } from '../answer.ts';
+import { designColumns } from '../changes/columns.ts';
+import { designHeadline } from '../changes/headline.ts';
 import { listCostNotes, listDecidingNotes } from '../cost-notes.ts';
 import { explainedOf, featuredOf, MOST_ROWS, shownInFull } from '../featured.ts';
 import { briefSpecificationBlock, specificationBlock } from '../purchase/layout.ts';
@@ -61,9 +63,11 @@ export function summaryText(comparison: Comparison, style: Style): string {
     ...warningsOf(featured).filter(({ code }) => code === 'inexact-estimate'),
   ];
   const review = best ? reviewBlock(best, comparison, style, 'table') : [];
+  const hasSeveral = designColumns(comparison, beside).length > 2;
   const none: Block = [];
   let blocks = {
     answer: answerBlock(comparison, style, mainGuessesText(comparison)),
+    changes: notesOf(designHeadline(comparison, beside, false)),
     beside: besideBlock(beside, comparison, style),
     purchase: none,
     table: none,
@@ -80,7 +84,10 @@ export function summaryText(comparison: Comparison, style: Style): string {
   };
   const add = (more: Partial<typeof blocks>): void => {
     const longer = { ...blocks, ...more };
-    if (fits(blocksText(Object.values(longer)), beside ? MOST_WITH_FILE : MOST)) blocks = longer;
+    // Several changes are what was asked for, so only the height of the screen limits them.
+    const counted = blocksText(Object.values(hasSeveral ? { ...longer, changes: none } : longer));
+    const isOnScreen = countLines(blocksText(Object.values(longer))) <= MOST_WITH_FILE.lines;
+    if (isOnScreen && fits(counted, beside ? MOST_WITH_FILE : MOST)) blocks = longer;
   };
   const addNote = (text: string) => add({ guesses: [...blocks.guesses, ...notesOf([text])] });
 
@@ -93,6 +100,7 @@ export function summaryText(comparison: Comparison, style: Style): string {
     own && (comparison.recommendation || own.purchase.quotePasses === false) ? own : undefined;
   const purchase = briefSpecificationBlock(bought, style);
   if (bought?.purchase.quotePasses === false) blocks.purchase = purchase;
+  add({ changes: notesOf(designHeadline(comparison, beside)) });
   add({ review });
   add({ passedOver: notesOf([passedOverLines(comparison).join(' ')]) });
   if (isOpen) add({ reasons: notesOf(rejectionLines(comparison)).map(style.doubtful) });
@@ -114,6 +122,9 @@ export function summaryText(comparison: Comparison, style: Style): string {
 }
 
 function fits(text: string, most: typeof MOST): boolean {
-  const lines = text.trimEnd().split('\n').length;
-  return lines <= most.lines && text.trim().split(/\s+/).length <= most.words;
+  return countLines(text) <= most.lines && text.trim().split(/\s+/).length <= most.words;
+}
+
+function countLines(text: string): number {
+  return text.trimEnd().split('\n').length;
 }

@@ -10,6 +10,7 @@ import { studyWarningLines } from '../../terminal/study-warnings.ts';
 import { type Style, wrap } from '../../terminal/style.ts';
 import { hasLadder } from '../advice/ladder.ts';
 import { passedOverLines } from '../advice/passed-over.ts';
+import { designHeadline } from '../changes/headline.ts';
 import { marginText, withShownOptions } from '../choice.ts';
 import { listCostNotes, listDecidingNotes } from '../cost-notes.ts';
 import { featuredOf, MOST_ROWS, shownInFull } from '../featured.ts';
@@ -83,6 +84,7 @@ function fullBlocks(comparison: Comparison, style: Style): Block[] {
   ];
   return [
     answerBlock(comparison, style),
+    paragraphs(designHeadline(comparison, beside), style),
     besideBlock(beside, comparison, style),
     ...detailBlocks(beside ? [beside.file] : [], style, true),
     paragraphs([...listDecidingNotes(comparison), ...listCostNotes(comparison)], style),

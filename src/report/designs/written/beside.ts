@@ -8,12 +8,12 @@ import { type BuiltDesign, findRow, isBuilt, leadersOf } from '../../../studies/
 import type { ReviewedLoss } from '../../../studies/failover/review-row.ts';
 import type { BuiltTopology, ReviewedTopology } from '../../../studies/review/result.ts';
 import { warningsByName } from '../../../studies/review/warnings.ts';
-import { NO_FIGURE, SPARE_NOTE, sourceText } from '../cells.ts';
+import { isSameLoad, NO_FIGURE, SPARE_NOTE, sourceText } from '../cells.ts';
 import { featuredOf } from '../featured.ts';
 import type { Rows } from '../table.ts';
-import { harmRows } from './recovery.ts';
+import { type ComparedLoss, harmRows } from './recovery.ts';
 import { formatLatency, listBuilt, priceRows } from './tables.ts';
-import { verdictSentences } from './wording.ts';
+import { verdictText } from './wording.ts';
 
 export interface Comparison extends DesignComparison {
   /** The review of the file's own topology; absent without a file, or with only a workload. */
@@ -28,12 +28,9 @@ export interface Beside {
   readonly legend: string;
 }
 
-/** Loads count as the same if they differ by less than this share. */
-const SAME_LOAD = 0.05;
-
 /** Returns the verdict on the file's own topology; empty without one. */
 export function fileVerdict({ asWritten, isEstimate }: Comparison): string {
-  return asWritten ? `As written, ${verdictSentences([asWritten], isEstimate).join(' ')}` : '';
+  return asWritten ? `As written, ${verdictText(asWritten, isEstimate)}` : '';
 }
 
 /** Adds the assumptions and the warnings of the file's own topology to those of the designs. */
@@ -56,25 +53,18 @@ export function besideOf(comparison: Comparison, most: number): Beside | null {
   const designs = [...new Set([...leaders, ...featured])].slice(0, most);
   const all = [file, ...designs];
   const figures = all.map((each) => each.figures);
-  const { machines, question, ownSites, region, losses } = file.figures;
+  const { machines, question } = file.figures;
 
   const primary = machines.find(({ standbyOf }) => standbyOf === null);
   const [head = [], ...prices] = priceRows(all);
   const sources = all.map(({ status }) => sourceText(status === 'estimated'));
   const loads = [question.load, ...designs.map(() => comparison.load)];
-  const differs = Math.abs(question.load - comparison.load) > SAME_LOAD * comparison.load;
+  const differs = !isSameLoad(comparison.load, question.load);
   const latencyRows = (label: string, key: `${'read' | 'write' | 'unsplit'}Latency`): Rows =>
     figures.some((each) => each[key])
       ? [[label, ...figures.map((each) => formatLatency(each[key], 'p99'))]]
       : [];
   const unsplit = latencyRows('p99 latency', 'unsplitLatency');
-  const lossRows = (label: string, loss: ReviewedLoss, ofFile = loss): Rows =>
-    harmRows(
-      label,
-      figures.map((each, i) => findRow(each, i === 0 ? ofFile : loss)),
-    );
-  const hasSites = ownSites.includes(region);
-  const isSiteRegion = losses.some(({ loss, site }) => loss === 'region' && site === region);
   const rows = [
     head,
     ...(new Set(sources).size > 1 ? [['source', ...sources]] : []),
@@ -89,15 +79,37 @@ export function besideOf(comparison: Comparison, most: number): Beside | null {
           ...latencyRows('p99 of reads', 'readLatency'),
           ...latencyRows('p99 of writes', 'writeLatency'),
         ]),
-    ...lossRows('host lost', 'host'),
-    ...lossRows(hasSites ? 'site lost' : 'zone lost', 'zone', isSiteRegion ? 'region' : 'zone'),
-    ...lossRows('region lost', 'region'),
+    ...besideLosses(file, designs)
+      .filter(({ part }) => part !== 'other' && part !== 'mistake')
+      .flatMap(({ label, rows }) => harmRows(label, rows)),
   ];
   const notes = [
     'Downtime and lost data are the worst case, and the lost part never returns.',
-    isSiteRegion && `The sites of ${quotedName(file.name)} are regions, and a design’s are zones.`,
+    isSiteRegion(file) &&
+      `The sites of ${quotedName(file.name)} are regions, and a design’s are zones.`,
     file.figures.review.length === 0 && `No failure of ${quotedName(file.name)} was run.`,
     figures.some(({ review }) => review.some(({ needsSpare }) => needsSpare)) && SPARE_NOTE,
   ];
   return { file, designs, rows, legend: notes.filter(Boolean).join(' ') };
+}
+
+/** Returns the compared losses, each with the file's row and then those of the designs. */
+export function besideLosses(file: BuiltTopology, designs: readonly BuiltDesign[]): ComparedLoss[] {
+  const rowsOf = (loss: ReviewedLoss, ofFile = loss) => [
+    findRow(file.figures, ofFile),
+    ...designs.map(({ figures }) => findRow(figures, loss)),
+  ];
+  const place = file.figures.ownSites.includes(file.figures.region) ? 'site' : 'zone';
+  const ofPlace = rowsOf('zone', isSiteRegion(file) ? 'region' : 'zone');
+  return [
+    { label: 'host lost', part: 'primary', rows: rowsOf('host') },
+    { label: `${place} lost`, part: place, rows: ofPlace },
+    { label: 'region lost', part: 'region', rows: rowsOf('region') },
+    { label: 'replica lost', part: 'other', rows: rowsOf('replica') },
+    { label: 'mistaken DELETE', part: 'mistake', rows: rowsOf('mistake') },
+  ];
+}
+
+function isSiteRegion({ figures: { losses, region } }: BuiltTopology): boolean {
+  return losses.some(({ loss, site }) => loss === 'region' && site === region);
 }

@@ -8,6 +8,7 @@ import type {
   WrittenFigures,
 } from '../../../studies/review/result.ts';
 import { formatDowntime, formatLostData, formatWorstDowntime, NO_FIGURE } from '../cells.ts';
+import type { LostPart } from '../changes/column.ts';
 import { formatBases, formatRecovery, LOSSES } from '../review.ts';
 import type { Rows } from '../table.ts';
 
@@ -124,14 +125,27 @@ export function harmRows<Row extends ReviewRow>(
   ];
 }
 
+/** One loss, with its worst case in each topology that has such a part. */
+export interface ComparedLoss<Row extends ReviewRow = ReviewRow> {
+  readonly label: string;
+  readonly part: LostPart;
+  readonly rows: readonly (Row | null | undefined)[];
+}
+
 /** Returns the rows on recovery of the table that has a column for each topology. */
 export function comparedLosses(all: readonly WrittenFigures[]): Rows {
+  return listComparedLosses(all).flatMap(({ label, rows }) =>
+    harmRows(label, rows, (row, i) => formatCompared(row, all[i]?.clientGroups ?? [])),
+  );
+}
+
+export function listComparedLosses(all: readonly WrittenFigures[]): ComparedLoss<PartLoss>[] {
   const area = all.every(({ ownSites, region }) => ownSites.includes(region)) ? 'site' : 'region';
-  const rowsFor = (label: string, isWanted: (row: PartLoss) => boolean) => {
-    const worst = all.map(({ losses }) =>
+  const lossOf = (label: string, part: LostPart, isWanted: (row: PartLoss) => boolean) => {
+    const rows = all.map(({ losses }) =>
       losses.filter(isWanted).reduce<PartLoss | null>(worseOf, null),
     );
-    return harmRows(label, worst, (row, i) => formatCompared(row, all[i]?.clientGroups ?? []));
+    return { label, part, rows };
   };
   const ofPrimary = (loss: PartLoss['loss']) => (row: PartLoss) =>
     row.hasPrimary && row.loss === loss;
@@ -139,11 +153,11 @@ export function comparedLosses(all: readonly WrittenFigures[]): Rows {
     losses.filter(ofPrimary('zone')).every((row) => hasTwin(row, losses)),
   );
   return [
-    ...rowsFor('primary lost', ofPrimary('host')),
-    ...(isOnePlace ? [] : rowsFor('its zone lost', ofPrimary('zone'))),
-    ...rowsFor(`its ${area} lost`, ofPrimary('region')),
-    ...rowsFor('another part lost', (row) => !row.hasPrimary && row.part !== null),
-    ...rowsFor('mistaken DELETE', ({ loss }) => loss === 'mistake'),
+    lossOf('primary lost', 'primary', ofPrimary('host')),
+    ...(isOnePlace ? [] : [lossOf('its zone lost', 'zone', ofPrimary('zone'))]),
+    lossOf(`its ${area} lost`, area, ofPrimary('region')),
+    lossOf('another part lost', 'other', (row) => !row.hasPrimary && row.part !== null),
+    lossOf('mistaken DELETE', 'mistake', ({ loss }) => loss === 'mistake'),
   ];
 }
 
@@ -160,7 +174,10 @@ function worseOf(one: PartLoss | null, other: PartLoss): PartLoss {
 }
 
 /** Formats a downtime, with its groups if it spares others. */
-function formatCompared(row: PartLoss, clientGroups: WrittenFigures['clientGroups']): string {
+export function formatCompared(
+  row: PartLoss,
+  clientGroups: WrittenFigures['clientGroups'],
+): string {
   const groups = [...new Set(listLongest(row))];
   const isOfSome = groups.length > 0 && groups.length < clientGroups.length;
   return formatWorstDowntime(row) + (isOfSome ? ` (${groups.join(', ')})` : '');

@@ -27,22 +27,21 @@ const LONGER_RUN = 'use `pgherd run` with a long `duration`';
 const SCREENED = 'is undecided, since it had only a short run';
 const ASSUMED_LAG = "A promoted standby's lag is assumed (`drill.lag`).";
 
-/** Returns the verdict and the price of each topology. `isScreened` means only short runs. */
-export function verdictSentences(all: readonly ReviewedTopology[], isScreened = false): string[] {
-  return all.map((each) => {
-    const name = quotedName(each.name);
-    if (each.figures === null)
-      return `${name} cannot be ${each.kind === 'design' ? 'built' : 'reviewed'}: ${each.reason}.`;
-    const { monthly, missingPrices, openHardware } = each.figures;
-    const price =
-      monthly === null
-        ? `For its price, set ${listed(missingPrices.map(quotedName))}.`
-        : `It costs ${dollars(monthly)} a month.`;
-    const machine = openHardware ? ` ${describeChoice(openHardware)}` : '';
-    const cut = describeCut(each.figures.siteCut);
-    const verdict = isScreened && each.status === 'undecided' ? SCREENED : describeVerdict(each);
-    return `${name} ${verdict}.${cut} ${price}${machine}`;
-  });
+/** Returns the verdict and the price of one topology. `isScreened` means only short runs. */
+export function verdictText(each: ReviewedTopology, isScreened = false, change?: string): string {
+  const name = quotedName(each.name);
+  if (each.figures === null)
+    return `${name} cannot be ${each.kind === 'design' ? 'built' : 'reviewed'}: ${each.reason}.`;
+  const { monthly, missingPrices, openHardware, siteCut } = each.figures;
+  const verdict = isScreened && each.status === 'undecided' ? SCREENED : describeVerdict(each);
+  return [
+    `${name} ${verdict}.${describeCut(siteCut)}`,
+    openHardware && describeChoice(openHardware),
+    change ?? (monthly !== null && `It costs ${dollars(monthly)} a month.`),
+    monthly === null && `For its price, set ${listed(missingPrices.map(quotedName))}.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /** Returns a sentence with a leading space, or nothing if the cut did no lasting harm. */

@@ -24,6 +24,8 @@ export async function judgeToday(
 
   const hasGrown = study.basis.current.dataBytes > today.dataBytes;
   const storage = { disk: figures.disk, monthly: storageCost(figures.bill) };
+  const { cloud, isSelfManaged, readLatency, writeLatency, unsplitLatency, review } = figures;
+  const latencies = { readLatency, writeLatency, ...(unsplitLatency && { unsplitLatency }) };
   return {
     ...(hasGrown && isSold && { grown: { monthly: figures.monthly, storage } }),
     objection: found.shortfall?.text ?? null,
@@ -31,6 +33,7 @@ export async function judgeToday(
     cpu: figures.cpuUtilization,
     failsOver: failsOver(figures),
     isLossless: isLossless(figures),
+    figures: { cloud, isSelfManaged, ...latencies, review },
   };
 }
 

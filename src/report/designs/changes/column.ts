@@ -1,0 +1,110 @@
+/** The figures by which a file, a variant, a design and today's server are compared. */
+
+import { formatPercent, formatSeconds } from '../../../kernel/format.ts';
+import { PUBLISHED_ERRORS } from '../../../measure/error-ranges.ts';
+import type { ReviewRow } from '../../../studies/failover/review-row.ts';
+import type { Latency, TopologyFigures } from '../../../studies/review/result.ts';
+import { FEWEST_SAMPLES } from '../../../studies/review/windows.ts';
+import { formatDowntime, formatLostData, formatWorstDowntime } from '../cells.ts';
+import type { Figure } from './difference.ts';
+
+export interface Column {
+  /** As it stands within a sentence. */
+  readonly name: string;
+  readonly isEstimate: boolean;
+  readonly standing: 'passes' | 'misses' | 'overloaded' | 'undecided';
+  /** Completes a sentence that begins with its name; null if another sentence gives the verdict. */
+  readonly verdict: string | null;
+  readonly monthly: number | null;
+  /** Whether its bill leaves out the people who run it; absent if that is unknown. */
+  readonly isSelfManaged?: boolean;
+  /** Transactions per second at the peak. */
+  readonly load: number;
+  readonly cpu: Figure;
+  /** The 99th percentiles, by the words that follow "the p99 of". */
+  readonly latencies: ReadonlyMap<string, Figure>;
+  /** Empty if no failure was run. */
+  readonly harms: ReadonlyMap<LostPart, Harm>;
+}
+
+/** The zone, the site and the region are those of the primary. */
+export type LostPart = 'primary' | 'zone' | 'site' | 'region' | 'other' | 'mistake';
+
+/** The worst case of one loss; null if nothing recovers from it. */
+export type Harm = {
+  readonly downtime: Figure;
+  readonly lostData: Figure;
+  /** The downtime of each client group, if the column has groups. */
+  readonly groups: ReadonlyMap<string, Figure>;
+} | null;
+
+export function cpuFigure(utilization: number): Figure {
+  const text = utilization < 1 ? formatPercent(utilization) : 'saturation';
+  return { value: utilization, text };
+}
+
+/** `slowdown` is the factor by which the whole load may multiply the latency. */
+export function latencyFigure(
+  { p99, samples = FEWEST_SAMPLES }: Latency & { readonly samples?: number },
+  slowdown = 1,
+): Figure {
+  const doubt = slowdown * (samples < FEWEST_SAMPLES ? PUBLISHED_ERRORS.margin : 1);
+  return { value: p99, text: formatSeconds(p99), doubt };
+}
+
+export type Latencies = Pick<TopologyFigures, 'readLatency' | 'writeLatency' | 'unsplitLatency'>;
+
+/** Returns the latencies of all clients together. */
+export function overallLatencies(figures: Latencies): Map<string, Figure> {
+  const all = figures.unsplitLatency
+    ? { transactions: figures.unsplitLatency }
+    : { reads: figures.readLatency, writes: figures.writeLatency };
+  return new Map(
+    Object.entries(all).flatMap(([kind, each]) => (each ? [[kind, latencyFigure(each)]] : [])),
+  );
+}
+
+const NO_DOWNTIME: Figure = { value: 1, text: 'none' };
+const NO_HARM: Harm = {
+  downtime: NO_DOWNTIME,
+  lostData: { value: 0, text: 'none' },
+  groups: new Map(),
+};
+
+/** Returns the harm of a row. The probe cannot time less than a second, so that counts as one. */
+export function harmOf(
+  row: ReviewRow,
+  downtimeText = formatWorstDowntime(row),
+  groups: readonly string[] = [],
+): Harm {
+  const { downtime, lostSeconds, canLoseCommits, basis, needsSpare = false } = row;
+  if (downtime === null || lostSeconds === null) return null;
+  const isLossy = lostSeconds.worst > 0 || canLoseCommits;
+  const downtimeOf = (name: string): Figure => {
+    const own = row.affected.filter(({ group }) => group === name);
+    const seconds = Math.max(0, ...own.map((each) => (each.downtime ?? downtime).worst));
+    return seconds > 0
+      ? { value: Math.max(1, seconds), text: formatDowntime(seconds) }
+      : NO_DOWNTIME;
+  };
+  return {
+    downtime: {
+      value: Math.max(1, downtime.worst),
+      text: downtimeText,
+      isLowerBound: needsSpare,
+      basis: downtime.worst >= 1 ? basis.downtime : undefined,
+    },
+    lostData: {
+      value: isLossy ? Math.max(1, lostSeconds.worst) : 0,
+      text: formatLostData(row),
+      basis: lostSeconds.worst >= 1 ? basis.lostSeconds : undefined,
+    },
+    groups: new Map(groups.map((name) => [name, downtimeOf(name)])),
+  };
+}
+
+/** A reviewed topology without another part than its primary cannot be harmed by losing one. */
+export function harmsOf(found: readonly (readonly [LostPart, Harm])[]): Map<LostPart, Harm> {
+  const harms = new Map(found);
+  return harms.size === 0 || harms.has('other') ? harms : harms.set('other', NO_HARM);
+}

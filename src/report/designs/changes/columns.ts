@@ -1,0 +1,161 @@
+/** Chooses the columns whose differences an answer states. The first is the reference. */
+
+import { isPoorMatch } from '../../../measure/match.ts';
+import { quotedName } from '../../../measure/names.ts';
+import type { DesignComparison } from '../../../studies/designs/result.ts';
+import { type BuiltDesign, isBuilt, leadersOf } from '../../../studies/designs/winners.ts';
+import type { ReviewedLoss, ReviewRow } from '../../../studies/failover/review-row.ts';
+import type { BuiltTopology, GroupFigures } from '../../../studies/review/result.ts';
+import { markOf } from '../cells.ts';
+import { featuredOf, MOST_ROWS } from '../featured.ts';
+import { isUnchanged } from '../today.ts';
+import { type Beside, besideLosses, type Comparison } from '../written/beside.ts';
+import { formatCompared, listComparedLosses } from '../written/recovery.ts';
+import { listKinds } from '../written/tables.ts';
+import {
+  type Column,
+  cpuFigure,
+  harmOf,
+  harmsOf,
+  type LostPart,
+  latencyFigure,
+  overallLatencies,
+} from './column.ts';
+import type { Figure } from './difference.ts';
+
+const PARTS: Readonly<Record<ReviewedLoss, LostPart>> = {
+  host: 'primary',
+  zone: 'zone',
+  region: 'region',
+  replica: 'other',
+  mistake: 'mistake',
+};
+
+/** Returns a column for each topology that was reviewed as it is written. */
+export function writtenColumns(all: readonly BuiltTopology[]): Column[] {
+  const losses = listComparedLosses(all.map(({ figures }) => figures));
+  const groups = all.flatMap(({ figures }) => figures.clientGroups);
+  const isSplit = ({ name }: GroupFigures) =>
+    groups.every((each) => each.name !== name || listKinds(each).length > 0);
+  return all.map((topology, i) => {
+    const { clientGroups } = topology.figures;
+    const names = clientGroups.map(({ name }) => name);
+    const harms = losses.flatMap(({ part, rows: { [i]: row } }) =>
+      row ? [[part, harmOf(row, formatCompared(row, clientGroups), names)] as const] : [],
+    );
+    return {
+      ...fileColumn(topology, false),
+      latencies: new Map(clientGroups.flatMap((each) => groupLatencies(each, isSplit(each)))),
+      harms: harmsOf(harms),
+    };
+  });
+}
+
+function groupLatencies(group: GroupFigures, isSplit: boolean): [string, Figure][] {
+  const { latency, samples, slowdown } = group;
+  const name = quotedName(group.name);
+  if (!isSplit) return latency ? [[name, latencyFigure({ ...latency, samples }, slowdown)]] : [];
+  return listKinds(group).flatMap((kind) =>
+    group[kind] ? [[`${name}’s ${kind}s`, latencyFigure(group[kind], slowdown)]] : [],
+  );
+}
+
+function fileColumn({ name, status, figures }: BuiltTopology, isScreened: boolean): Column {
+  const hasPassed = status === 'meets' || (isScreened && status === 'undecided');
+  return {
+    name: quotedName(name),
+    isEstimate: false,
+    standing: hasPassed ? 'passes' : status === 'unavailable' ? 'undecided' : status,
+    verdict: null,
+    monthly: figures.monthly,
+    load: figures.question.load,
+    cpu: cpuFigure(figures.cpuUtilization),
+    latencies: overallLatencies(figures),
+    harms: new Map(),
+  };
+}
+
+/**
+ * Returns the file, today's server or the reference among the designs, and then the designs that
+ * face it: those beside the file, the named ones, or else the recommended one. Unless `isFull`,
+ * only the recommended one does.
+ */
+export function designColumns(
+  comparison: Comparison,
+  beside: Beside | null,
+  isFull = true,
+): Column[] {
+  if (isPoorMatch(comparison)) return [];
+  const { designs, isNamed, service, isEstimate } = comparison;
+  const best = leadersOf(comparison).slice(0, 1);
+  const named = isNamed ? featuredOf(comparison, MOST_ROWS) : best;
+  const shown = isFull ? (beside?.designs ?? named) : best;
+  const columnsOf = (some: readonly BuiltDesign[]) =>
+    some.map((each) => designColumn(each, comparison));
+
+  if (beside) {
+    const losses = besideLosses(beside.file, shown);
+    const harmsAt = (i: number) =>
+      harmsOf(losses.flatMap(({ part, rows: { [i]: row } }) => (row ? [[part, harmOf(row)]] : [])));
+    const columns = [fileColumn(beside.file, isEstimate), ...columnsOf(shown)];
+    return columns.map((each, i) => ({ ...each, harms: harmsAt(i) }));
+  }
+  const today = todaysColumn(comparison);
+  if (today) return [today, ...columnsOf(shown.filter((each) => !isUnchanged(comparison, each)))];
+
+  const built = designs.filter(isBuilt);
+  const first = built.find(({ name }) => name === service) ?? (isNamed ? built[0] : undefined);
+  return first ? columnsOf([first, ...shown.filter((each) => each !== first)]) : [];
+}
+
+function designColumn(design: BuiltDesign, { load }: DesignComparison): Column {
+  const { name, status, figures, checks } = design;
+  const isEstimate = status === 'estimated';
+  const failure = status === 'overloaded' || !figures.hasMargin ? 'overloaded' : 'misses';
+  const standing = ({ '': 'passes', '?': 'undecided', '✗': failure } as const)[markOf(design)];
+  const hasRequirements = checks.some(({ outOfScope }) => !outOfScope);
+  const [ofRun, expected] = {
+    passes: hasRequirements
+      ? ['meets the requirements', 'is expected to meet the requirements']
+      : ['carries the load', 'is expected to carry the load'],
+    misses: ['misses a requirement', 'is expected to miss a requirement'],
+    overloaded: ['does not suffice for the load', 'is not expected to suffice for the load'],
+    undecided: ['is undecided', 'is undecided'],
+  }[standing] as [string, string];
+  return {
+    name: quotedName(name),
+    isEstimate,
+    standing,
+    verdict: isEstimate ? expected : ofRun,
+    monthly: figures.monthly,
+    isSelfManaged: figures.isSelfManaged,
+    load,
+    cpu: cpuFigure(figures.cpuUtilization),
+    latencies: overallLatencies(figures),
+    harms: designHarms(figures.review, figures.cloud === 'own'),
+  };
+}
+
+/** Returns today's server under the question's load; null without a verdict on it. */
+function todaysColumn({ today, todaysVerdict, load }: DesignComparison): Column | null {
+  if (!today || !todaysVerdict) return null;
+  const { objection, meetsRequirements, grown, cpu, figures } = todaysVerdict;
+  return {
+    name: `today’s server${grown ? ' after the growth' : ''}`,
+    isEstimate: true,
+    standing: objection !== null ? 'overloaded' : meetsRequirements ? 'passes' : 'misses',
+    verdict: null,
+    monthly: (grown ?? today).monthly,
+    isSelfManaged: figures.isSelfManaged,
+    load,
+    cpu: cpuFigure(cpu),
+    latencies: overallLatencies(figures),
+    harms: designHarms(figures.review, figures.cloud === 'own'),
+  };
+}
+
+function designHarms(review: readonly ReviewRow[], hasSites: boolean): Column['harms'] {
+  return harmsOf(
+    review.map((row) => [hasSites && row.loss === 'zone' ? 'site' : PARTS[row.loss], harmOf(row)]),
+  );
+}

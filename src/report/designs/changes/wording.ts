@@ -1,0 +1,179 @@
+/** Says what each column of a comparison changes against the first. It ranks nothing. */
+
+import { significant } from '../../../kernel/format.ts';
+import { quotedName } from '../../../measure/names.ts';
+import { formatTransactionRate } from '../../../studies/designs/load-text.ts';
+import type { FigureBasis } from '../../../studies/failover/review-row.ts';
+import { capitalized, listed } from '../../drill/wording.ts';
+import { dollars, isSameBill, isSameLoad } from '../cells.ts';
+import type { Column, Harm, LostPart } from './column.ts';
+import { differenceOf, type Figure } from './difference.ts';
+
+/** The sentences on one kind of figure, and whether a figure of that kind stays the same. */
+interface Changes {
+  readonly sentences: readonly string[];
+  readonly hasSame: boolean;
+}
+
+/** Below this utilization a CPU has so much reserve that a change is not worth naming. */
+const BUSY = 0.3;
+
+/** Beside a simulated figure, these words mark one that was not simulated. */
+const SOURCES: Readonly<Record<FigureBasis, string>> = {
+  simulated: '',
+  calculated: 'a calculated ',
+  vendor: 'the vendor’s ',
+  assumed: 'an assumed ',
+};
+
+/** Returns a paragraph for each column after the first. */
+export function changeLines([first, ...others]: readonly Column[]): string[] {
+  return first ? others.map((each) => describeChange(first, each)) : [];
+}
+
+/** Names the columns that are estimates, if others were run; otherwise it is empty. */
+export function estimateNote(columns: readonly Column[]): string {
+  const names = columns.filter(({ isEstimate }) => isEstimate).map(({ name }) => name);
+  const isMixed = names.length > 0 && names.length < columns.length;
+  return isMixed ? `The figures of ${listed(names)} are estimates.` : '';
+}
+
+/** States every difference of `other` from `first`, and then what stays the same. */
+export function describeChange(first: Column, other: Column, subject = other.name): string {
+  const latency = latencyChanges(first, other);
+  const recovery = recoveryChanges(first, other);
+  const cpu =
+    Math.max(first.cpu.value, other.cpu.value) >= BUSY && describeMove(first.cpu, other.cpu);
+  const same = [...(latency.hasSame ? ['latency'] : []), ...(recovery.hasSame ? ['recovery'] : [])];
+  const isPartial = [latency, recovery].some((each) => each.hasSame && each.sentences.length > 0);
+  const staying = `${listed(same)} ${same.length > 1 ? 'stay' : 'stays'} about the same.`;
+  return [
+    `${subject} ${describePrice(first, other)}${verdictClause(first, other)}.`,
+    ...describeLoad(first, other),
+    ...latency.sentences,
+    ...(cpu ? [`The peak CPU utilization ${cpu}.`] : []),
+    ...recovery.sentences,
+    ...(same.length > 0 ? [isPartial ? `Otherwise, ${staying}` : capitalized(staying)] : []),
+  ].join(' ');
+}
+
+function describePrice(first: Column, other: Column): string {
+  if (other.monthly === null) return `has no price to compare with ${first.name}`;
+  const about = first.isEstimate || other.isEstimate ? 'about ' : '';
+  if (first.monthly === null)
+    return `costs ${about}${dollars(other.monthly)} a month, while ${first.name} has no price`;
+
+  const kinds = [first.isSelfManaged, other.isSelfManaged];
+  const staff = kinds.includes(true) && kinds.includes(false) ? ' before staff' : '';
+  if (isSameBill(first.monthly, other.monthly))
+    return `costs about the same as ${first.name}${staff}`;
+  // The tables have the rounded prices, which must add up.
+  const extra = Math.round(other.monthly) - Math.round(first.monthly);
+  const amount = `${about}${dollars(Math.abs(extra))} a month ${extra > 0 ? 'more' : 'less'}`;
+  return `costs ${amount} than ${first.name}${staff}`;
+}
+
+/** A verdict is left out only if both pass. */
+function verdictClause(first: Column, { standing, verdict }: Column): string {
+  if (verdict === null || (standing === 'passes' && first.standing === 'passes')) return '';
+  return `, and ${verdict}`;
+}
+
+function describeLoad(first: Column, other: Column): string[] {
+  if (isSameLoad(first.load, other.load)) return [];
+  const [before, after] = [first, other].map(({ load }) => significant(load, 3)) as [
+    number,
+    number,
+  ];
+  return [
+    `Its load is ${formatTransactionRate(after)} instead of ${formatTransactionRate(before)}.`,
+  ];
+}
+
+/** Returns words such as `falls from 2.7 s to 8 ms`; null if the figure stays the same. */
+function describeMove(before: Figure, after: Figure): string | null {
+  const difference = differenceOf(before, after);
+  if (difference === null) return null;
+  const { direction, isCertain } = difference;
+  const hasSimulated = [before, after].some(({ basis }) => basis === 'simulated');
+  const [from, to] = [before, after].map(({ text, basis }) =>
+    basis && hasSimulated ? SOURCES[basis] + text : text,
+  );
+  return `${isCertain ? `${direction}s` : `may ${direction}`} from ${from} to ${to}`;
+}
+
+/** Compares the figures that both columns have. */
+function listMoves(
+  before: ReadonlyMap<string, Figure>,
+  after: ReadonlyMap<string, Figure>,
+): { name: string; move: string | null }[] {
+  return [...before].flatMap(([name, figure]) => {
+    const other = after.get(name);
+    return other ? { name, move: describeMove(figure, other) } : [];
+  });
+}
+
+function latencyChanges(first: Column, other: Column): Changes {
+  // The latency of an overloaded server depends on the length of the run.
+  if ([first, other].some(({ standing }) => standing === 'overloaded'))
+    return { sentences: [], hasSame: false };
+  const moves = listMoves(first.latencies, other.latencies);
+  const clauses = moves
+    .filter(({ move }) => move !== null)
+    .map(({ name, move }, i) => `${i === 0 ? 'The p99' : 'that'} of ${name} ${move}`);
+  return {
+    sentences: clauses.length > 0 ? [`${joinClauses(clauses)}.`] : [],
+    hasSame: clauses.length < moves.length,
+  };
+}
+
+/** Losses with the same change share a sentence. */
+function recoveryChanges(first: Column, other: Column): Changes {
+  const changes = [...first.harms].flatMap(([part, before]) => {
+    const after = other.harms.get(part);
+    return after === undefined ? [] : [{ part, clause: describeHarm(before, after) }];
+  });
+  const alike = Map.groupBy(
+    changes.filter(({ clause }) => clause !== ''),
+    ({ part, clause }) => `${part === 'mistake'} ${clause}`,
+  );
+  return {
+    sentences: [...alike.values()].map(
+      (some) => `${describeLosses(some.map(({ part }) => part))}, ${some[0]?.clause}.`,
+    ),
+    hasSame: changes.some(({ clause }) => clause === ''),
+  };
+}
+
+function describeLosses(parts: readonly LostPart[]): string {
+  if (parts.includes('mistake')) return 'After a mistaken DELETE';
+  const names = parts.map((part, i) => {
+    if (part === 'primary') return 'the primary';
+    if (part === 'other') return 'another part';
+    return i > 0 ? `its ${part}` : `the primary’s ${part}`;
+  });
+  return `If ${listed(names, 'or')} is lost`;
+}
+
+/** Empty if the harm stays the same. */
+function describeHarm(before: Harm, after: Harm): string {
+  if (after === null) return before === null ? '' : 'it no longer recovers';
+  if (before === null) {
+    const { downtime, lostData } = after;
+    const lost = lostData.value > 0 ? `${lostData.text} of lost data` : 'no lost data';
+    return `it now recovers within ${downtime.text}, with ${lost}`;
+  }
+  const downtime = describeMove(before.downtime, after.downtime);
+  const lostData = describeMove(before.lostData, after.lostData);
+  const ofGroups = listMoves(before.groups, after.groups).flatMap(({ name, move }) =>
+    move ? `the downtime of ${quotedName(name)} ${move}` : [],
+  );
+  return joinClauses([
+    ...(downtime ? [`downtime ${downtime}`] : ofGroups),
+    ...(lostData ? [`lost data ${lostData}`] : []),
+  ]);
+}
+
+function joinClauses(clauses: readonly string[]): string {
+  return [clauses.slice(0, -1).join(', '), ...clauses.slice(-1)].filter(Boolean).join(', and ');
+}
