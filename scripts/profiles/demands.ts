@@ -60,7 +60,9 @@ function demandOf(workload: WorkloadName, isSharded: boolean): Demand {
     const own = run.map((each) => [each.transaction, (PROFILED.load * each.weight) / 100] as const);
     return [name, new Map(own)] as const;
   });
-  return profileDemand(loaded.scenario, new Map(rates), EFFORT);
+  const demand = profileDemand(loaded.scenario, new Map(rates), EFFORT);
+  // The cache of a built-in workload has a stated hit ratio, and follows no keys.
+  return { ...demand, transactions: demand.transactions.map(({ byKey: _, ...each }) => each) };
 }
 
 export function writeDemandProfiles(): void {

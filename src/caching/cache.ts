@@ -16,6 +16,7 @@ import { CacheNode, type Change, COMMAND_BYTES, type DeferredWrite } from './nod
 import { ReplicaLink } from './replica-link.ts';
 import type { ResultTags } from './result-tags.ts';
 import type { CacheSettings } from './settings.ts';
+import type { StatedHits } from './stated-hits.ts';
 
 export interface CacheOptions {
   readonly name: string;
@@ -54,6 +55,8 @@ export class Cache {
   peers: readonly Cache[] = [];
   /** Null unless the cache or one of its peers holds results of transactions. */
   resultTags: ResultTags | null = null;
+  /** Null unless its hit ratio is stated. */
+  statedHits: StatedHits | null = null;
   observer: CacheObserver | null = null;
   private readonly sharesHost: boolean;
   /** The accepted writes that are neither flushed nor lost. */
@@ -91,6 +94,22 @@ export class Cache {
   get(from: Host, row: RowId): Calling<Value | null> {
     const execute = () => this.primary.keys.get(row);
     return this.call(from, 0, this.settings.timeout, execute, (value) => value?.bytes ?? 0);
+  }
+
+  /** Asks for a result under a stated hit ratio. Returns whether the cache has it. */
+  getStated(from: Host, hits: StatedHits): Calling<boolean> {
+    const { timeout, resultBytes } = this.settings;
+    const execute = () => hits.drawHit(this.primary);
+    return this.call(from, 0, timeout, execute, (isHit) => (isHit ? resultBytes : 0));
+  }
+
+  /** Stores such a result. In a warm cache, it replaces one that has expired. */
+  setStated(from: Host, { warmResults }: StatedHits): Calling<true> {
+    const { timeout, resultBytes: bytes } = this.settings;
+    return this.call(from, bytes, timeout, () => {
+      if (this.primary.statedResults < warmResults) this.change({ kind: 'fill', bytes });
+      return true;
+    });
   }
 
   /** Stores a value. `write`, if given, is queued in the same atomic step. */

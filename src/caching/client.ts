@@ -17,11 +17,12 @@ import { Value } from './keyspace.ts';
 import type { DeferredWrite } from './node.ts';
 import { ANSWERED, ReadAhead } from './read-ahead.ts';
 import type { Tag } from './result-tags.ts';
+import type { StatedHits } from './stated-hits.ts';
 
 type Answering = Generator<undefined, boolean, undefined>;
 
 export class CacheClient {
-  /** Whether `miss` is the result of the whole transaction. */
+  /** Whether the result of the whole transaction was missing, and is being loaded. */
   isLoadingResult = false;
   private readonly cache: Cache;
   private readonly tables: CachedTables;
@@ -30,6 +31,8 @@ export class CacheClient {
   /** The miss that the current statement loads. `fills` is false if the cache did not answer. */
   private miss: { readonly value: Value; readonly load: Load; readonly fills: boolean } | null =
     null;
+  /** Whether the cache has answered the last look-up under a stated hit ratio. */
+  private fillsStated = false;
   /** The rows that the open transaction has changed, and the values that it has written through. */
   private changed: RowId[] = [];
   private writtenThrough: Value[] = [];
@@ -46,12 +49,15 @@ export class CacheClient {
   }
 
   holdsResultOf(transaction: string): boolean {
-    return this.cache.settings.results.includes(transaction);
+    const { statedHits, settings } = this.cache;
+    return statedHits?.transactions.has(transaction) ?? settings.results.includes(transaction);
   }
 
   /** Looks up a started transaction's result. Returns the execution of what Postgres must run. */
   *lookUpResult(name: string, started: Execution): Generator<undefined, Execution, undefined> {
     const { cache } = this;
+    if (cache.statedHits !== null)
+      return (yield* this.readStated(name, cache.statedHits)) ? ANSWERED : started;
     const ahead = new ReadAhead(name, started);
     this.sources = [];
     this.versioned = 0;
@@ -70,8 +76,13 @@ export class CacheClient {
 
   /** Runs when the transaction whose result was missing has succeeded. */
   *storeResult(): Process {
-    const { value } = this.miss!;
+    const { cache } = this;
     this.isLoadingResult = false;
+    if (cache.statedHits !== null) {
+      if (this.fillsStated) yield* cache.setStated(this.host, cache.statedHits);
+      return;
+    }
+    const { value } = this.miss!;
     this.versionSources();
     value.sources = this.sources;
     value.tags = this.tags;
@@ -105,7 +116,7 @@ export class CacheClient {
     let isAnswered = false;
     if (readsTables(statement)) {
       const { tables } = this;
-      if (isSimple)
+      if (isSimple && this.cache.statedHits === null)
         isAnswered = yield* this.read(tables.rowId(relation, key), tables.entryBytes(relation));
       else counts.uncachedReads++;
     } else if (isSimple && verb === 'update' && settings.pattern === 'write-behind') {
@@ -210,6 +221,18 @@ export class CacheClient {
     loads.set(row, load);
     this.miss = { value: new Value(row, bytes), load, fills: found === null };
     return false;
+  }
+
+  private *readStated(transaction: string, hits: StatedHits): Answering {
+    const { counts } = this.cache;
+    const isHit = yield* this.cache.getStated(this.host, hits);
+    this.isLoadingResult = !isHit;
+    this.fillsStated = isHit === false;
+    if (isHit) {
+      counts.hits++;
+      counts.statements += hits.transactions.get(transaction)!;
+    } else counts.misses++;
+    return isHit === true;
   }
 
   private *fill(hasSucceeded: boolean): Process {

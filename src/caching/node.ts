@@ -25,6 +25,7 @@ export interface DeferredWrite {
 /** A change of a primary's state, as it is sent to the replica. */
 export type Change =
   | { readonly kind: 'set'; readonly value: Value; readonly at: Nanoseconds }
+  | { readonly kind: 'fill'; readonly bytes: number }
   | { readonly kind: 'delete'; readonly row: RowId }
   | { readonly kind: 'enqueue'; readonly write: DeferredWrite }
   | { readonly kind: 'dequeue'; readonly writes: readonly DeferredWrite[] };
@@ -34,6 +35,8 @@ export class CacheNode {
   readonly group: ProcessGroup;
   readonly keys: Keyspace;
   readonly thread: Station;
+  /** The results that it holds under a stated hit ratio. They have no keys. */
+  statedResults = 0;
   queue = new Set<DeferredWrite>();
   /** Bytes of changes applied, like master_repl_offset. */
   offset = 0;
@@ -68,6 +71,7 @@ export class CacheNode {
   apply(change: Change): void {
     this.offset += bytesOf(change);
     if (change.kind === 'set') this.keys.put(change.value, change.at);
+    else if (change.kind === 'fill') this.statedResults++;
     else if (change.kind === 'delete') this.keys.delete(change.row);
     else if (change.kind === 'enqueue') this.queue.add(change.write);
     else for (const write of change.writes) this.queue.delete(write);
@@ -76,6 +80,7 @@ export class CacheNode {
   /** A full resynchronization, which discards this node's own data. */
   copy(primary: CacheNode): void {
     this.keys.copy(primary.keys);
+    this.statedResults = primary.statedResults;
     this.queue = new Set(primary.queue);
     this.offset = primary.offset;
   }
@@ -85,6 +90,7 @@ export class CacheNode {
     this.isRunning = false;
     this.incarnation++;
     this.keys.clear();
+    this.statedResults = 0;
     this.queue = new Set();
     this.offset = 0;
     this.thread.resize(1);
@@ -96,5 +102,6 @@ export class CacheNode {
 export const COMMAND_BYTES = 100;
 
 export function bytesOf(change: Change): number {
+  if (change.kind === 'fill') return COMMAND_BYTES + change.bytes;
   return COMMAND_BYTES + (change.kind === 'set' ? change.value.bytes : 0);
 }

@@ -2,9 +2,11 @@
 
 import type { z } from 'zod';
 import type { Catalog } from '../scenario/catalog.ts';
+import { isMap } from '../scenario/expand/expansion.ts';
 import { expandSettings } from '../scenario/expand/settings.ts';
 import { withCode, withGap } from '../scenario/problem.ts';
 import { type ScenarioFile, scenarioSchemaWith } from '../scenario/schema/root.ts';
+import { completeCaches } from './cache/hit-ratio.ts';
 import {
   COMPONENTS,
   daemonsOf,
@@ -64,9 +66,12 @@ export const catalog: Catalog = {
   expand(expansion) {
     const pasted = MANAGERS.flatMap((each) => each.expand?.(expansion) ?? []);
     expandSettings(expansion, pasted);
+    const groups = expansion.entries(['workload', 'clients']);
+    const hasBuiltIn = groups.some(([, group]) => isMap(group) && 'builtin' in group);
     expandWorkloads(expansion);
     for (const component of COMPONENTS) component.expand?.(expansion);
     expandDesign(expansion);
+    if (hasBuiltIn) completeCaches(expansion);
     for (const manager of MANAGERS) manager.complete?.(expansion);
   },
   managerIn,

@@ -5,6 +5,7 @@ import { Flusher } from '../../caching/flusher.ts';
 import type { CachedTables } from '../../caching/keys.ts';
 import { Listener } from '../../caching/listener.ts';
 import { familyOf, ResultTags } from '../../caching/result-tags.ts';
+import { StatedHits } from '../../caching/stated-hits.ts';
 import { startWarm } from '../../caching/warm-start.ts';
 import type { Program } from '../../faults/world.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -14,12 +15,13 @@ import type { Table } from '../../postgres/heap/relation.ts';
 import { rowId } from '../../postgres/locking/row-locks.ts';
 import type { ConnectionOptions } from '../../routing/libpq.ts';
 import type { Scenario } from '../../scenario/model.ts';
+import { buildScripts } from '../../scenario/scripts.ts';
 import type { Built, Sheet, Site } from '../component.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { firstCluster, killable } from '../helpers.ts';
 import { pastLoad } from './past-load.ts';
 import { shardFunction, writablePrimaries } from './primaries.ts';
-import type { CacheSpec } from './section.ts';
+import type { CacheSpec, StatedRatio } from './section.ts';
 import { cacheOf, entryBytesOf, holds } from './users.ts';
 
 export const INFO_REPLICATION = 'INFO replication';
@@ -36,7 +38,8 @@ export function build(site: Site, scenario: Scenario): Built {
     caches.set(spec.name, cache);
     if (invalidatesResults(scenario, spec))
       cache.resultTags = new ResultTags(cachedTables(spec, tables));
-    if (spec.startsWarm)
+    if (spec.stated !== null) stateHits(cache, scenario, spec, spec.stated);
+    else if (spec.startsWarm)
       startWarm(
         cache,
         cachedTables(spec, tables),
@@ -68,6 +71,22 @@ export function build(site: Site, scenario: Scenario): Built {
     observed: { caches: all, deferredWrites: () => all.flatMap(({ deferred }) => deferred) },
     views: new Map([[INFO_REPLICATION, () => all.flatMap(replicationInfo)]]),
   };
+}
+
+/** Makes a cache answer the read-only transactions of its clients at a stated ratio. */
+function stateHits(cache: Cache, scenario: Scenario, spec: CacheSpec, stated: StatedRatio): void {
+  const { hitRatio, transactions: listed } = stated;
+  const scripts = buildScripts(scenario);
+  const names = listed ?? [...scenario.workload.transactions.keys()];
+  const reading = names.flatMap((name) => scripts.get(name) ?? []).filter(({ writes }) => !writes);
+  const transactions = new Map(reading.map(({ name, statements }) => [name, statements]));
+  const rate = pastLoad(scenario, spec)
+    .filter(({ script }) => transactions.has(script.name))
+    .reduce((sum, each) => sum + each.rate, 0);
+  const random = cache.sim.random(`cache/${cache.name}/hits`);
+  const hits = new StatedHits({ hitRatio, ttl: spec.settings.ttl, transactions, rate }, random);
+  cache.statedHits = hits;
+  if (spec.startsWarm) for (const node of cache.nodes) node.statedResults = hits.warmResults;
 }
 
 /** Whether the cache, or another member of its mesh, holds results of transactions. */

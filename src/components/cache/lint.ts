@@ -44,12 +44,13 @@ export function refusals(scenario: Scenario): Finding[] {
   });
 }
 
-function resultRefusals(scenario: Scenario, { name, settings }: CacheSpec): Finding[] {
-  if (settings.results.length === 0) return [];
+function resultRefusals(scenario: Scenario, { name, settings, stated }: CacheSpec): Finding[] {
+  const results = stated?.transactions ?? settings.results;
+  if (results.length === 0) return [];
   const path = ['cache', name, 'transactions'];
   const known = [...scenario.workload.transactions.keys()];
   const scripts = isPlanned(scenario) ? buildScripts(scenario) : new Map<string, Script>();
-  return settings.results.flatMap((each) => {
+  return results.flatMap((each) => {
     if (!known.includes(each))
       return { path, why: `${each} is not a transaction; expected one of ${known.join(', ')}` };
     const why = `${each} writes, so a cache cannot answer it; list only transactions that read`;
@@ -75,7 +76,7 @@ export function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
     const { results } = spec.settings;
     const notes = [...used].flatMap((name) => {
       const script = runnable(name);
-      if (script === undefined) return [];
+      if (script === undefined || spec.stated !== null) return [];
       const found = results.includes(name)
         ? [...resultNotes(scenario, spec, name, tablesIn(scenario), statementsOf)].map(
             (why) => [why, 'none'] as const,
@@ -121,6 +122,7 @@ export function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
           (scenario.citus?.coordinator ?? 'shards.router'),
       ),
       ...notes,
+      ...(spec.stated ? statedNotes(spec, file) : []),
       ...warn(!users.length, 'ignored-key', 'no client group uses it; list one under `clients`'),
       ...warn(
         rereads,
@@ -130,6 +132,29 @@ export function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
       ...warn(isIdle, 'ignored-key', 'flush_interval has no effect without pattern: write-behind'),
     ];
   });
+}
+
+/** Says what a stated hit ratio leaves out, since no key is followed. */
+function statedNotes({ name }: CacheSpec, file: ScenarioFile): WarningFinding[] {
+  const idle = (['memory', 'single_flight'] as const).filter((key) => file.cache?.[name]?.[key]);
+  return [
+    {
+      code: 'model-limit',
+      gap: 'staleness',
+      path: ['cache', name],
+      why: 'its hits are drawn by `hit_ratio`, so stale hits are not counted',
+      atKey: true,
+    },
+    ...idle.map(
+      (key): WarningFinding => ({
+        code: 'ignored-key',
+        gap: 'none',
+        path: ['cache', name, key],
+        why: 'has no effect, because `hit_ratio` decides the hits',
+        atKey: true,
+      }),
+    ),
+  ];
 }
 
 /** Returns what the cache leaves to Postgres in a script, as sentences with their gaps. */

@@ -7,6 +7,7 @@ import { unknownName } from '../../scenario/resolve/context.ts';
 import {
   duration,
   flag,
+  fraction,
   name,
   named,
   oneOrMore,
@@ -26,6 +27,11 @@ const schema = named(
   section('cache', {
     ...placement,
     hardware,
+    hit_ratio: optional(
+      fraction,
+      'the share of its clients’ read-only transactions (or of those in `transactions`) that it ' +
+        'answers whole; default 80% with `builtin`, and otherwise the hits follow from the keys',
+    ),
     pattern: optional(
       word(...PATTERNS),
       'how the application writes: to Postgres alone (cache-aside), to the cache and then to ' +
@@ -55,7 +61,8 @@ const schema = named(
     ),
     start: optional(
       word('empty', 'warm'),
-      '`warm` starts with the entries that its clients would have left there; default empty',
+      '`warm` starts with the entries that its clients would have left there; default empty, or ' +
+        'warm with `hit_ratio`',
     ),
     entry_size: optional(
       size,
@@ -100,6 +107,12 @@ export const sections = {
   ),
 };
 
+export interface StatedRatio {
+  readonly hitRatio: number;
+  /** The transactions that it applies to; null for all that only read. */
+  readonly transactions: readonly string[] | null;
+}
+
 export interface CacheSpec {
   readonly name: string;
   readonly zone: string;
@@ -110,6 +123,8 @@ export interface CacheSpec {
   /** Null if the file does not list them. The same holds for `tables`. */
   readonly clients: readonly string[] | null;
   readonly tables: readonly string[] | null;
+  /** Null if the hits follow from the keys that the clients use. */
+  readonly stated: StatedRatio | null;
   readonly startsWarm: boolean;
   readonly entryBytes: number | null;
   readonly connect: ConnectTarget;
@@ -125,7 +140,8 @@ export function resolveCaches({ context, hosts, targets }: Resolving) {
   const users = new Map<string, string>();
   return resolveEach(file.cache, (name, given): CacheSpec => {
     const path = ['cache', name];
-    const { replica, connect } = given;
+    const { replica, connect, hit_ratio: hitRatio, transactions = null } = given;
+    const stated = hitRatio === undefined ? null : { hitRatio, transactions };
     const host = hosts.placeProgram(path, given, `cache-${name}`);
     const second =
       replica && hosts.placeProgram([...path, 'replica'], replica, `cache-${name}-replica`);
@@ -156,14 +172,15 @@ export function resolveCaches({ context, hosts, targets }: Resolving) {
         timeout: given.timeout ?? 100 * MILLISECOND,
         singleFlight: given.single_flight ?? false,
         invalidateAgain: given.invalidate_again ?? null,
-        results: given.transactions ?? [],
+        results: stated ? [] : (transactions ?? []),
         resultBytes: given.entry_size ?? RESULT_BYTES,
         flushInterval: given.flush_interval ?? SECOND,
         failoverAfter: replica ? (replica.failover_after ?? 30 * SECOND) : null,
       },
       clients: given.clients ?? null,
       tables: given.tables ?? null,
-      startsWarm: given.start === 'warm',
+      stated,
+      startsWarm: given.start ? given.start === 'warm' : stated !== null,
       entryBytes: given.entry_size ?? null,
       connect:
         connect === undefined ? targets.usual() : targets.read([...path, 'connect'], connect),

@@ -13,7 +13,9 @@ export function listOverloadCauses(
 ): Cause[] {
   if (busiest === undefined) return [];
   const { cores } = hosts.get(servers.get(busiest)!.host)!.machine;
-  const stampeded = [...caches.values()].filter(({ settings }) => !settings.singleFlight);
+  const stampeded = [...caches.values()].filter(
+    ({ settings, stated }) => !settings.singleFlight && !stated,
+  );
   const lacking = (keysOf: (group: ClientGroup) => Settings) => {
     const edit = groups.flatMap((group) =>
       keysOf(group).map((key) => `workload.clients.${group.name}.${key}`),

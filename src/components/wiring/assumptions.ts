@@ -61,6 +61,7 @@ function suppliable(before: Values, after: Values): Supplied[] {
     ...(hasZones ? [] : [['region', 'network.zones'] as const]),
     ['shared-buffers', 'postgresql.shared_buffers'],
     ...WAL_SETTINGS.map((name): Supplied => ['wal-settings', `postgresql.${name}`]),
+    ...below('hit-ratio', 'cache', ['hit_ratio']),
     ...below('pool-size', 'pgbouncer', ['default_pool_size']),
   ];
 }

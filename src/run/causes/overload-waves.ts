@@ -21,7 +21,7 @@ const CONTROL_DEVIATIONS = 2;
 const SAME_PERIOD = 0.1;
 
 export function hasExpiry({ caches }: Scenario): boolean {
-  return [...caches.values()].some(({ settings }) => settings.ttl !== null);
+  return [...caches.values()].some(({ settings, stated }) => settings.ttl !== null && !stated);
 }
 
 /** Returns the waves from `start` to the end of the run, for each width that shows enough. */

@@ -70,7 +70,8 @@ export function explainMisses(cache: Cache): Explanation | undefined {
 }
 
 /** Says why a cache with enough memory lacks entries. */
-function whyAbsent({ name, counts, settings: { ttl }, sim }: Cache): string {
+function whyAbsent({ name, counts, settings: { ttl }, sim, statedHits }: Cache): string {
+  if (statedHits !== null) return `the hit_ratio of cache ${name} leaves these reads to Postgres`;
   const firstLoads = counts.misses - counts.duplicateLoads - counts.coalesced;
   const reasons = [
     ttl !== null && ttl < sim.now && `expire after ${formatSeconds(toSeconds(ttl))}`,

@@ -53,15 +53,20 @@ export function latencyMisses(
 const DEPTHS = Object.entries({ mean: 0, p50: 0, p90: 0.5, p95: 0.65, p99: 1 });
 
 /** Returns the metrics that an estimate has, in seconds: those of all clients and of each group. */
-export function estimatedLatencies({ latency, latencies, sent }: Estimate): Map<string, number> {
+export function estimatedLatencies({
+  latency,
+  latencies,
+  situation,
+}: Estimate): Map<string, number> {
+  const { transactions } = situation.demand;
   const mixes = new Map([
     ['latency', latency.all],
     ['latency.read', latency.read],
     ['latency.write', latency.write],
   ]);
-  for (const group of new Set(sent.map((each) => each.group))) {
+  for (const group of new Set(transactions.map((each) => each.group))) {
     const own = latencies.flatMap((each, kind) =>
-      sent[kind]?.group === group ? [[sent[kind].perSecond, each] as const] : [],
+      transactions[kind]?.group === group ? [[transactions[kind].perSecond, each] as const] : [],
     );
     mixes.set(`clients.${group}.latency`, mixedLatency(own));
   }

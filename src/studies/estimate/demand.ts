@@ -46,6 +46,8 @@ export interface TransactionDemand {
   readonly addedBytes: number;
   /** Absent if it uses no row by its key, or if it was measured behind a cache already. */
   readonly byKey?: readonly KeyDemand[];
+  /** Those of this kind that a cache answers whole, beyond `perSecond`, and the time of one. */
+  readonly hits?: { readonly perSecond: number; readonly seconds: number };
 }
 
 /** The rows of one table that a transaction names by their key. */

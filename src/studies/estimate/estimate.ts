@@ -31,7 +31,7 @@ export interface Estimate {
   readonly hitRatio: number;
   /** Null if no transaction is of that kind. */
   readonly latency: Readonly<Record<'all' | 'read' | 'write', LatencyEstimate | null>>;
-  /** For each of `sent`. */
+  /** For each transaction of the situation's demand, with the hits of a cache. */
   readonly latencies: readonly LatencyEstimate[];
 }
 
@@ -77,7 +77,10 @@ export function estimate(
     mixedLatency(
       kinds
         .filter(({ transaction }) => test(transaction))
-        .map(({ transaction, latency }) => [transaction.perSecond, latency]),
+        .flatMap(({ transaction: { perSecond, hits }, latency }) => [
+          [perSecond, latency] as const,
+          ...(hits ? [[hits.perSecond, { mean: hits.seconds, p99: hits.seconds }] as const] : []),
+        ]),
     );
   const locked = sumOf(kinds, ({ transaction: { perSecond, lockedShare }, latency: { mean } }) =>
     Number.isFinite(mean) ? perSecond * lockedShare * mean : 0,
@@ -102,7 +105,10 @@ export function estimate(
       read: latencyWhere(({ writes }) => !writes),
       write: latencyWhere(({ writes }) => writes),
     },
-    latencies: kinds.map(({ latency }) => latency),
+    latencies: kinds.map(
+      ({ transaction, latency }) =>
+        (transaction.hits && latencyWhere((each) => each === transaction)) ?? latency,
+    ),
   };
 }
 

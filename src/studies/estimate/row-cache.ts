@@ -1,4 +1,4 @@
-/** Estimates the hits of the cache that `+cache` adds, and the demand that is left for Postgres. */
+/** Estimates the hits of a cache of rows, and the demand that is left for Postgres. */
 
 import { entryBytesOf } from '../../components/catalog.ts';
 import { toSeconds } from '../../kernel/time.ts';
@@ -8,6 +8,7 @@ import { roundTripSeconds } from '../../scenario/resolve/network.ts';
 import { retention } from './caches.ts';
 import type { CpuDemand, Demand, KeyDemand, TransactionDemand } from './demand.ts';
 import { perSecondOf, sumOf } from './demand.ts';
+import { behindStatedCaches } from './stated-cache.ts';
 import type { Topology } from './topology.ts';
 import { routeFor } from './topology.ts';
 
@@ -24,7 +25,9 @@ interface Rows {
 
 /** Returns the demand without the statements that a cache answers, and with the waits for it. */
 export function behindCache(demand: Demand, topology: Topology, scenario: Scenario): Demand {
-  const [cache] = scenario.caches.values();
+  const caches = [...scenario.caches.values()];
+  if (caches.some(({ stated }) => stated)) return behindStatedCaches(demand, topology, scenario);
+  const [cache] = caches;
   if (cache === undefined) return demand;
   const { ttl, memoryBytes } = cache.settings;
   const rows = rowsOf(demand);

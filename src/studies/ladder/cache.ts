@@ -1,4 +1,4 @@
-/** The caching step: a cache-aside cache for rows that are read by their key. */
+/** The caching step: the cache that `+cache` adds. */
 import { ADDITIONS } from '../../components/wiring/catalog.ts';
 import type { LadderStep } from './step.ts';
 import { readersOf, rewired } from './topology.ts';

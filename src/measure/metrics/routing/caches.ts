@@ -244,8 +244,9 @@ class Tally {
     const share = (part: number, whole: number) => (whole > 0 ? part / whole : null);
     const statements = since('statements');
     put('hit_ratio', share(since('hits'), since('hits') + since('misses')));
-    put('stale_reads', this.staleness.count);
-    put('stale_fraction', share(this.staleness.count, since('hits') + since('coalesced')));
+    const stale = this.caches.every(({ statedHits }) => statedHits) ? null : this.staleness.count;
+    put('stale_reads', stale);
+    put('stale_fraction', stale === null ? null : share(stale, since('hits') + since('coalesced')));
     sheet.distribution(`${this.prefix}staleness`, this.staleness, 1e-9);
     put('dirty_reads', this.dirtyReads);
     put('offload', share(Math.max(0, statements - since('sentStatements')), statements));
@@ -266,7 +267,7 @@ class Tally {
   }
 
   private keys(): number {
-    return this.sum(({ primary }) => primary.keys.liveCount);
+    return this.sum(({ primary }) => primary.keys.liveCount + primary.statedResults);
   }
 
   private missedNotifications(): number {

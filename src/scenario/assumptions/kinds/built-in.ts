@@ -24,6 +24,11 @@ export const BUILT_IN_KINDS = {
     'Each report of the $ clients is assumed to cover 50MB.',
     quotedStep(2),
   ),
+  'hit-ratio': kind(
+    SIZING,
+    'The cache of a built-in workload has no `hit_ratio`.',
+    'The cache is assumed to answer $ of the read requests.',
+  ),
   'host-list': kind(
     FAILOVER,
     'A built-in workload has no `connect`, and nothing routes it to the primary.',

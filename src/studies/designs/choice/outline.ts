@@ -1,5 +1,6 @@
 /** Wires a design into a scenario: once as an outline for estimates, and again for each run. */
 
+import { inheritHitRatio } from '../../../components/catalog.ts';
 import { serviceNamed } from '../../../components/services/catalog.ts';
 import { applyDesign, wiringOf } from '../../../components/wiring/apply.ts';
 import { classOf, instanceFor, primaryHardware } from '../../../components/wiring/hosting.ts';
@@ -224,6 +225,7 @@ function wire(values: Values, { design, additions }: Parts, basis: Basis, order:
   if (order.hasOtherTariff) hosting.tariff?.choose(wiringOf(values));
   const ownRoutes = routesIn(values);
   notes.push(...applyDesign(values, { design: null, additions }, undefined, hosting));
+  inheritHitRatio(values, basis.run.values);
   const routes = routesIn(values).filter((each) => !ownRoutes.includes(each));
   if (routes.length > 0) shareReads(wiringOf(values), routes, readWorkOf(basis.demands));
   if (order.coordinator) equipCoordinator(wiringOf(values), order.coordinator);

@@ -86,8 +86,8 @@ function reweighBasis(basis: Basis, application: Application, cpuSeconds: number
       ...demand,
       sessions,
       transactions: demand.transactions.map((each) => {
-        const { cpu, tailRatio, byKey } = transactions.find((t) => t.writes === each.writes)!;
-        return { ...each, cpu, tailRatio, ...(basis.isBuiltIn && byKey && { byKey }) };
+        const { cpu, tailRatio } = transactions.find((t) => t.writes === each.writes)!;
+        return { ...each, cpu, tailRatio };
       }),
     });
     const peaks = [change(first), ...rest.map(change)] as const;

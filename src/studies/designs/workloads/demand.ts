@@ -1,6 +1,6 @@
 /** Scales the shipped profile of a built-in workload to an application. */
 
-import { kindOf, type WorkloadName } from '../../../components/workloads/catalog.ts';
+import type { WorkloadName } from '../../../components/workloads/catalog.ts';
 import { LARGEST_TABLE } from '../../../components/workloads/large-tables.ts';
 import { sessionsOf } from '../../../components/workloads/sessions.ts';
 import { ACTIVE_SHARE } from '../../../components/workloads/values.ts';
@@ -63,13 +63,8 @@ function weightedDemand(mix: Mix, transaction: TransactionDemand): TransactionDe
     [further, (score - first) / further, switches / further],
   ];
   const seconds = cpu.seconds + score;
-  // Unless the workload names a statement, the first has the score, and that is the read by key.
-  const byKey = kindOf(mix).score
-    ? undefined
-    : transaction.byKey?.map((each) => ({ ...each, cpuSeconds: each.cpuSeconds + score }));
   return {
     ...transaction,
-    ...(byKey && { byKey }),
     cpu: { seconds, bursts: bursts.filter(([count]) => count > 0) },
     tailRatio: (tailRatio * cpu.seconds + score) / seconds,
   };

@@ -45,7 +45,10 @@ export const DEMAND: Instrument<Rates, Demand> = {
 };
 
 /** Returns the demand of a scenario's transactions at the given rates. */
-export function profileDemand(scenario: Scenario, rates: Rates, effort = USUAL_EFFORT): Demand {
+export function profileDemand(given: Scenario, rates: Rates, effort = USUAL_EFFORT): Demand {
+  // The estimator applies a stated hit ratio itself.
+  const caches = new Map([...given.caches].filter(([, { stated }]) => stated === null));
+  const scenario = caches.size < given.caches.size ? { ...given, caches } : given;
   const scripts = buildScripts(scenario);
   const groups = [...scenario.workload.clients.values()];
   const pilots = groups.flatMap((group) =>
