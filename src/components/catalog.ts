@@ -95,7 +95,7 @@ export const SYNONYMS: Synonyms = Object.assign({}, ...COMPONENTS.map(({ synonym
 export { backupCharges } from './backup/billing.ts';
 export { assumedRestoreRate, restoreRateOf } from './backup/policy.ts';
 export { chainBytes, keptUnder, sentRate } from './backup/sizes.ts';
-export { inheritHitRatio } from './cache/hit-ratio.ts';
+export { assumedHitRatios, hitRatioIn, inheritHitRatio } from './cache/hit-ratio.ts';
 export { cacheOf, entryBytesOf } from './cache/users.ts';
 export { countProxies } from './haproxy/processes.ts';
 export { slotNamesOf } from './logical/build.ts';

@@ -4,7 +4,7 @@ import { GIB } from '../../hardware/sizes.ts';
 import { addSmallHost } from '../wiring/hosting.ts';
 import { type Addition, CannotWire } from '../wiring/rules.ts';
 import { entriesAt } from '../wiring/values.ts';
-import { keysForBuiltIn } from './hit-ratio.ts';
+import { ADDED_NAME, keysForBuiltIn } from './hit-ratio.ts';
 
 export const addition: Addition = {
   name: 'cache',
@@ -13,7 +13,7 @@ export const addition: Addition = {
   add(wiring) {
     if (entriesAt(wiring.values, 'cache').length > 0)
       throw new CannotWire('+cache: there is a cache already');
-    wiring.addEntry('cache', 'rows', {
+    wiring.addEntry('cache', ADDED_NAME, {
       zone: wiring.zone,
       hardware: addSmallHost(wiring, 'cache', 8 * GIB),
       ...keysForBuiltIn(wiring.values),

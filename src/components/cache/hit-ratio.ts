@@ -2,8 +2,10 @@
  * Gives the caches of a built-in workload a hit ratio. Its keys are equally popular and stand for
  * no real ones, so following them would tell nothing about an application's hits.
  */
-import { entryFor } from '../../scenario/assumptions/stored.ts';
+import { type Assumption, assumption } from '../../scenario/assumptions/catalog.ts';
+import { assumptionsIn, entryFor } from '../../scenario/assumptions/stored.ts';
 import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
+import { parseFraction } from '../../scenario/units.ts';
 import { entriesAt, type Values, valueAt } from '../wiring/values.ts';
 import { WORKLOADS } from '../workloads/catalog.ts';
 
@@ -11,7 +13,9 @@ import { WORKLOADS } from '../workloads/catalog.ts';
  * Below this ratio, "a significant amount of keys are evicted, expired, or don't exist": Amazon
  * ElastiCache User Guide, Metrics for Valkey and Redis OSS, `CacheHitRate`.
  */
-const USUAL_HIT_RATIO = '80%';
+export const USUAL_HIT_RATIO = '80%';
+/** The name of the cache that `+cache` adds. */
+export const ADDED_NAME = 'rows';
 
 /**
  * Returns the keys that a cache needs in order to answer the read requests of a built-in workload;
@@ -47,16 +51,29 @@ export function completeCaches(expansion: Expansion): void {
 
 /**
  * Gives the cache that a design has added the hit ratio of the scenario that it is compared for.
- * That is the ratio of the scenario's own cache, or else the default of its built-in workload.
+ * That is the default of a built-in workload, or the ratio of the scenario's own cache. The design
+ * then also takes that cache's name, so that checks and `--set` reach it.
  */
 export function inheritHitRatio(design: Values, scenario: Readonly<Values>): void {
-  const stated = entriesAt(scenario, 'cache').find(([, own]) => 'hit_ratio' in own)?.[1];
-  const { hit_ratio, transactions } = stated ?? keysForBuiltIn(scenario);
+  const [added] = entriesAt(design, 'cache');
+  if (added === undefined) return;
+  const own = entriesAt(scenario, 'cache').find(([, each]) => 'hit_ratio' in each);
+  const [name, { hit_ratio, transactions }] = own ?? [added[0], keysForBuiltIn(scenario)];
   if (hit_ratio === undefined) return;
-  for (const [, cache] of entriesAt(design, 'cache'))
-    Object.assign(
-      cache,
-      { hit_ratio },
-      transactions && { transactions: structuredClone(transactions) },
-    );
+  const listed = transactions === undefined ? {} : { transactions: structuredClone(transactions) };
+  design['cache'] = { [name]: { ...added[1], hit_ratio, ...listed } };
+}
+
+/** Returns the hit ratio of the first cache; 0 if none is stated, or if it is malformed. */
+export function hitRatioIn(values: Readonly<Values>): number {
+  const parsed = parseFraction(String(entriesAt(values, 'cache')[0]?.[1]['hit_ratio']));
+  return parsed.ok ? parsed.value : 0;
+}
+
+/** Returns the assumption that a design's cache rests on; none if its ratio is stated. */
+export function assumedHitRatios(scenario: Readonly<Values>): Assumption[] {
+  if (entriesAt(scenario, 'cache').some(([, each]) => 'hit_ratio' in each))
+    return assumptionsIn(scenario).filter(({ code }) => code === 'hit-ratio');
+  if (!('hit_ratio' in keysForBuiltIn(scenario))) return [];
+  return [assumption('hit-ratio', `cache.${ADDED_NAME}.hit_ratio`, USUAL_HIT_RATIO, 'design')];
 }

@@ -1,6 +1,7 @@
 /** Records the values that a design supplied in place of the user. */
 import type { AssumptionCode } from '../../scenario/assumptions/catalog.ts';
 import { entryFor, valueOfKey, withEntries } from '../../scenario/assumptions/stored.ts';
+import { USUAL_HIT_RATIO } from '../cache/hit-ratio.ts';
 import { MANAGERS } from '../managers/catalog.ts';
 import { topologySections } from './apply.ts';
 import { type DesignName, RULES } from './catalog.ts';
@@ -61,7 +62,9 @@ function suppliable(before: Values, after: Values): Supplied[] {
     ...(hasZones ? [] : [['region', 'network.zones'] as const]),
     ['shared-buffers', 'postgresql.shared_buffers'],
     ...WAL_SETTINGS.map((name): Supplied => ['wal-settings', `postgresql.${name}`]),
-    ...below('hit-ratio', 'cache', ['hit_ratio']),
+    ...below('hit-ratio', 'cache', ['hit_ratio']).filter(
+      ([, key]) => valueOfKey(after, key) === USUAL_HIT_RATIO,
+    ),
     ...below('pool-size', 'pgbouncer', ['default_pool_size']),
   ];
 }

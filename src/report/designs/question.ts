@@ -74,9 +74,14 @@ const MAIN_GUESSES: Partial<Record<AssumptionCode, string>> = {
 };
 
 /** A workload that mostly writes also fills its disk unless old rows expire. */
-function mainGuessesOf({ application }: Guessed): typeof MAIN_GUESSES {
+function mainGuessesOf({ application, assumed }: Guessed): typeof MAIN_GUESSES {
   const mostlyWrites = application && application.reads < 0.5;
-  return mostlyWrites ? { ...MAIN_GUESSES, 'no-growth': '--growth' } : MAIN_GUESSES;
+  const ratio = assumed.find(({ code }) => code === 'hit-ratio');
+  return {
+    ...MAIN_GUESSES,
+    ...(mostlyWrites && { 'no-growth': '--growth' }),
+    ...(ratio && { 'hit-ratio': `--set ${ratio.key}` }),
+  };
 }
 
 /** Briefly states the guesses on which every figure rests. */

@@ -59,6 +59,9 @@ export function probesOf(window: Run, baseline: Workload): Probes {
     readers.set(name, freeName(`${name}-reads`, Object.keys(clients)));
     clients[readers.get(name)!] = { ...given, ...second };
   }
+  // A hit that is drawn at random would hide a part of an outage.
+  for (const [, cache] of entriesAt(values, 'cache'))
+    if ('hit_ratio' in cache) cache['hit_ratio'] = 0;
   startCold(values);
   return { values, unprobed, readers };
 }

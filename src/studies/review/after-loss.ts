@@ -90,7 +90,7 @@ export function judgeState(
   const latencyFactors = need.factorsAfterLoss.get(key) ?? need.latencyFactors;
 
   // Unless it takes over reads, a new primary has no more work than the old one had.
-  const hasMoreWork = countReaders(after) < countReaders(healthy);
+  const hasMoreWork = countHelpers(after) < countHelpers(healthy);
   const resources = [...found.resources, ...(hasMoreWork ? resourcesAtLimit(after) : [])];
   const textsOf = ({ name }: EstimatedResource) =>
     stateTexts(need.nameOf?.(name) ?? 'a remaining server', 'saturated');
@@ -201,7 +201,12 @@ export function situationAfter(loss: Loss, situation: Situation): Situation {
   const own: Loss = isOfAll ? { ...loss, loss: 'region' } : loss;
   return [own, ...lossesOf(own.loss, situation.topology)]
     .map((each) => leftBy(each, situation))
-    .reduce((a, b) => (countReaders(b) < countReaders(a) ? b : a));
+    .reduce((a, b) => (countHelpers(b) < countHelpers(a) ? b : a));
+}
+
+/** Counts the standbys and the caches that take reads off the primary. */
+function countHelpers(situation: Situation): number {
+  return countReaders(situation) + situation.scenario.caches.size;
 }
 
 /** Returns the situation after exactly this loss. */

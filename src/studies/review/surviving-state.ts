@@ -59,12 +59,31 @@ export function successorsAfter(scenario: Scenario, { lostServers, method }: Los
   return preferred.length > 0 ? preferred : left;
 }
 
-/** Gives a primary the machine and the settings of the successor that a loss names, if any. */
-export function scenarioAfter({ successor }: Loss, scenario: Scenario): Scenario {
+/**
+ * Returns the scenario without the caches that a loss takes away. A primary gets the machine and
+ * the settings of the successor that the loss names, if any.
+ */
+export function scenarioAfter(loss: Loss, healthy: Scenario): Scenario {
+  const { successor } = loss;
+  const scenario = withoutLostCaches(loss, healthy);
   if (successor === undefined) return scenario;
   const { primary, host, settings } = serverNamed(scenario, successor);
   const promoted = { ...serverNamed(scenario, primary), host, settings };
   return { ...scenario, servers: new Map(scenario.servers).set(primary, promoted) };
+}
+
+/** Only a stated hit ratio tells how much load a lost cache leaves to the servers. */
+function withoutLostCaches({ loss, lostServers }: Loss, scenario: Scenario): Scenario {
+  const placeOf = (host: string): string | undefined => {
+    const { zone } = scenario.hosts.get(host)!;
+    if (loss === 'region') return regionOf(scenario, { zone });
+    return loss === 'zone' ? zone : host;
+  };
+  const lost = lostServers.map((name) => placeOf(serverNamed(scenario, name).host));
+  const left = [...scenario.caches].filter(
+    ([, { stated, hosts }]) => !stated || hosts.some((each) => !lost.includes(placeOf(each))),
+  );
+  return left.length < scenario.caches.size ? { ...scenario, caches: new Map(left) } : scenario;
 }
 
 function clusterAfter(loss: Loss, primary: Member, design: Design): Member[] {
@@ -97,9 +116,9 @@ function clusterAfter(loss: Loss, primary: Member, design: Design): Member[] {
 }
 
 /**
- * Returns a text that is equal for topologies with the same paths, readers, hardware of the
- * primaries and wait for a standby. A shorter wait than the healthy design's lasts only until the
- * repair, so it makes no difference.
+ * Returns a text that is equal for topologies with the same paths, readers, caches, hardware of
+ * the primaries and wait for a standby. A shorter wait than the healthy design's lasts only until
+ * the repair, so it makes no difference.
  */
 export function servingKey({ topology, scenario }: Design, healthy: Design): string {
   const routes = [...topology.routes.values()].map(({ zone, standbyReads }) =>
@@ -109,7 +128,7 @@ export function servingKey({ topology, scenario }: Design, healthy: Design): str
   );
   const wait = Math.max(awaitedRoundTrip({ topology, scenario }), awaitedRoundTrip(healthy));
   const hardware = primariesIn(topology).map(({ name }) => machineOf(scenario, name).name);
-  return JSON.stringify([routes, wait, hardware]);
+  return JSON.stringify([routes, wait, hardware, scenario.caches.size]);
 }
 
 /** Returns the longest round trip from a primary to its synchronous standby; 0 without one. */

@@ -43,3 +43,23 @@ test('a small cache hits as often as it has room for a row', () => {
   const found = withCache([LOOKUP], 'memory: 544kB');
   expectNear(staleReadShareOf(found), (544 * 1024) / (2000 * (1024 + 64)), 0.01);
 });
+
+test.each([0, 0.6, 1])('a hit ratio of %d leaves the writes and the misses', (ratio) => {
+  const kinds = [LOOKUP, writes({ perSecond: 25, cpu: cpu(0.002) })];
+  const [found, plain] = [
+    withCache(kinds, `hit_ratio: ${ratio}`),
+    withCache(kinds, 'hit_ratio: 0'),
+  ];
+  const saved = (ratio * 100 * 0.001) / 4;
+  expectNear(found.cpu, plain.cpu - saved);
+  expect(found.sent[0].perSecond).toBeCloseTo((1 - ratio) * 100);
+  expectNear(found.sent[1].perSecond, 25);
+  expect(staleReadShareOf(found)).toBeCloseTo(ratio);
+});
+
+test('under a hit ratio, a hit takes one round trip, and the misses make the tail', () => {
+  const { latency, latencies } = withCache([LOOKUP], 'hit_ratio: 75%');
+  expectNear(latency.all.mean, 0.75 * 0.0002 + 0.25 * (0.0006 + 0.001));
+  expect(latency.all.p99).toBeGreaterThanOrEqual(0.0016);
+  expect(latencies[0]).toEqual(latency.all);
+});

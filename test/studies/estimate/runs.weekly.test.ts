@@ -38,11 +38,13 @@ test.each(['rds-cluster', 'aurora', 'neon+replica'])('commits and lag on %s', as
 test.each([
   ['lookups', { cpuSeconds: 0.001 }],
   ['shop', {}],
+  ['web', {}],
 ])('the hits of a cache on %s, and the CPU time that is left', async (workload, weight) => {
   const own = { workload, load: 200, reads: 0.9, workingSet: 0.02, ...weight };
   const { found, metrics } = await estimateAndRun(own, { design: '+cache', duration: '8s' });
   const statements = (kinds) => kinds.reduce((sum, t) => sum + t.perSecond * t.roundTrips, 0);
   const offload = 1 - statements(found.sent) / statements(found.situation.demand.transactions);
+  expectNear(metrics['cache.hit_ratio'], 0.8, 0.05);
   expectNear(offload, metrics['cache.offload'], 0.15);
   expectNear(found.cpu, metrics['servers.pg1.cpu.utilization'], 0.15);
 });

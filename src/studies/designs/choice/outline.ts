@@ -1,6 +1,6 @@
 /** Wires a design into a scenario: once as an outline for estimates, and again for each run. */
 
-import { inheritHitRatio } from '../../../components/catalog.ts';
+import { hitRatioIn, inheritHitRatio } from '../../../components/catalog.ts';
 import { serviceNamed } from '../../../components/services/catalog.ts';
 import { applyDesign, wiringOf } from '../../../components/wiring/apply.ts';
 import { classOf, instanceFor, primaryHardware } from '../../../components/wiring/hosting.ts';
@@ -227,7 +227,11 @@ function wire(values: Values, { design, additions }: Parts, basis: Basis, order:
   notes.push(...applyDesign(values, { design: null, additions }, undefined, hosting));
   inheritHitRatio(values, basis.run.values);
   const routes = routesIn(values).filter((each) => !ownRoutes.includes(each));
-  if (routes.length > 0) shareReads(wiringOf(values), routes, readWorkOf(basis.demands));
+  if (routes.length > 0) {
+    const cached = { cache: structuredClone(values['cache']) };
+    applyOverrides(cached, design, basis);
+    shareReads(wiringOf(values), routes, readWorkOf(basis.demands, hitRatioIn(cached)));
+  }
   if (order.coordinator) equipCoordinator(wiringOf(values), order.coordinator);
   if (order.pooler) scalePoolers(wiringOf(values), order.pooler.processes);
   if (connections > 0) admitClients(wiringOf(values), connections);
@@ -238,10 +242,11 @@ function wire(values: Values, { design, additions }: Parts, basis: Basis, order:
   return notes;
 }
 
-/** Returns the reads' share of the CPU time at the highest peak. */
-function readWorkOf({ peaks: [peak] }: Demands): number {
+/** Returns the reads' share of the CPU time at the highest peak, without a cache's hits. */
+function readWorkOf({ peaks: [peak] }: Demands, hitRatio: number): number {
   const ofReads = perSecondOf(peak, ({ writes, cpu }) => (writes ? 0 : cpu.seconds));
-  return ofReads / perSecondOf(peak, ({ cpu }) => cpu.seconds);
+  const all = perSecondOf(peak, ({ cpu }) => cpu.seconds);
+  return ((1 - hitRatio) * ofReads) / (all - hitRatio * ofReads);
 }
 
 /** Gives the first primary and its standbys their own hardware, and the settings for its memory. */

@@ -1,4 +1,5 @@
 /** States what a comparison takes for granted. */
+import { assumedHitRatios } from '../../../components/catalog.ts';
 import { topologySections } from '../../../components/wiring/apply.ts';
 import { kindOf } from '../../../components/workloads/catalog.ts';
 import { LARGEST_TABLE } from '../../../components/workloads/large-tables.ts';
@@ -39,21 +40,26 @@ const REPLACED = [
 
 /**
  * Returns the assumptions about the workload of `run`, and those that the designs supplied.
- * `hasLoad` tells that the comparison was given another load than the scenario's.
+ * `hasLoad` tells that the comparison was given another load than the scenario's, and `overrides`
+ * are those of `--set`.
  */
 export function assumedIn(
   run: Run,
   designs: readonly ComparedDesign[],
   hasLoad: boolean,
+  overrides: readonly string[] = [],
 ): Assumption[] {
   const sections = topologySections();
   const isKept = ({ code, key }: Assumption) =>
     !REPLACED.includes(code) && !(hasLoad && /load$/.test(code) && key.endsWith('.rate'));
   const supplied = designs
     .flatMap(({ scenario }) => (scenario ? assumptionsIn(scenario) : []))
-    .filter(({ origin }) => origin === 'design');
+    .filter(({ origin, code }) => origin === 'design' && code !== 'hit-ratio');
+  const hasCache = designs.some(({ name }) => name.split('+').includes('cache'));
+  const isRatioSet = overrides.some((each) => /^cache\b.*\bhit_ratio\b/.test(each));
   const own = [
     ...new Map(supplied.map((each) => [each.key, each])).values(),
+    ...(hasCache && !isRatioSet ? assumedHitRatios(run.values) : []),
     ...growthAssumptions(run),
     ...(designs.some(({ figures }) => figures?.availability) ? failureAssumptions(run) : []),
   ];

@@ -141,7 +141,7 @@ export async function examineDesigns(
 
     const all = shown.map(({ result }) => result);
     const designs = isOfAll ? byCost(all) : all;
-    const assumed = assumedIn(moved, designs, load !== undefined);
+    const assumed = assumedIn(moved, designs, load !== undefined, options.overrides);
     const gapOf = (design: ComparedDesign) => entries.find(({ result }) => result === design)!.gap;
     const verdict = options.today && (await judgeToday(options.today, study, study.isBackedUp));
     return {

@@ -93,7 +93,11 @@ export async function runWorstSurvivors(
   const runAfterLoss = async (run: Run): Promise<Sample | null> => {
     const arranged = rearrange(run, healthy.topology, after.topology, loss.successor);
     if (arranged === null) return null;
-    const changes = { ...arranged, ...delayLoad(run, stall, settling) };
+    const changes = {
+      ...arranged,
+      ...removeLostCaches(run, after),
+      ...delayLoad(run, stall, settling),
+    };
     const prepared = await prepare(simulator, { run, changes });
     return prepared.ok ? conductOne(simulator, { run: prepared.run, seed: options.seed }) : null;
   };
@@ -199,6 +203,14 @@ function rearrange(run: Run, before: Topology, after: Topology, named?: string):
     servers: Object.fromEntries(servers),
     faults: missing.map(({ name }) => ({ at: '1s', power_off: name })),
   };
+}
+
+/** The application has stopped asking a lost cache by the time that the load is measured. */
+function removeLostCaches({ scenario }: Run, after: Situation): Changes {
+  const lost = [...scenario.caches.keys()].filter((name) => !after.scenario.caches.has(name));
+  if (lost.length === 0) return {};
+  if (after.scenario.caches.size === 0) return { cache: null };
+  return Object.fromEntries(lost.map((name) => [`cache.${name}`, null]));
 }
 
 /** Drops the metrics of the lost servers, whose growing lag is no sign of overload. */
