@@ -95,8 +95,8 @@ export const SYNONYMS: Synonyms = Object.assign({}, ...COMPONENTS.map(({ synonym
 export { backupCharges } from './backup/billing.ts';
 export { assumedRestoreRate, restoreRateOf } from './backup/policy.ts';
 export { chainBytes, keptUnder, sentRate } from './backup/sizes.ts';
-export { assumedHitRatios, hitRatioIn, inheritHitRatio } from './cache/hit-ratio.ts';
-export { cacheOf, entryBytesOf } from './cache/users.ts';
+export { assumedHitRatios, forceMisses, hitRatioIn, inheritHitRatio } from './cache/hit-ratio.ts';
+export { cacheOf, entryBytesOf, removeLostCaches } from './cache/users.ts';
 export { countProxies } from './haproxy/processes.ts';
 export { slotNamesOf } from './logical/build.ts';
 export { CONSUMER_HOSTS } from './logical/consumer.ts';

@@ -77,3 +77,9 @@ export function assumedHitRatios(scenario: Readonly<Values>): Assumption[] {
   if (!('hit_ratio' in keysForBuiltIn(scenario))) return [];
   return [assumption('hit-ratio', `cache.${ADDED_NAME}.hit_ratio`, USUAL_HIT_RATIO, 'design')];
 }
+
+/** Makes every read miss, for probes. A hit that is drawn at random would hide an outage. */
+export function forceMisses(values: Values): void {
+  for (const [, cache] of entriesAt(values, 'cache'))
+    if ('hit_ratio' in cache) cache['hit_ratio'] = 0;
+}

@@ -31,3 +31,10 @@ export function holds(
 ): boolean {
   return tables === null || tables.includes(name) || tables.includes(parent ?? name);
 }
+
+/** Returns the changes that remove the caches which `after` lacks, so that no client asks them. */
+export function removeLostCaches(before: Scenario, after: Scenario): Record<string, null> {
+  const lost = [...before.caches.keys()].filter((name) => !after.caches.has(name));
+  if (lost.length > 0 && after.caches.size === 0) return { cache: null };
+  return Object.fromEntries(lost.map((name) => [`cache.${name}`, null]));
+}

@@ -3,6 +3,7 @@
  * becomes one group that writes and one that reads, so that neither waits for the other. The probes
  * do not depend on when or how often a group works, so neither can hide an outage or a loss.
  */
+import { forceMisses } from '../../components/catalog.ts';
 import { entriesAt, freeName, mapAt, remove, type Values } from '../../components/wiring/values.ts';
 import { SECOND, toSeconds } from '../../kernel/time.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -59,9 +60,7 @@ export function probesOf(window: Run, baseline: Workload): Probes {
     readers.set(name, freeName(`${name}-reads`, Object.keys(clients)));
     clients[readers.get(name)!] = { ...given, ...second };
   }
-  // A hit that is drawn at random would hide a part of an outage.
-  for (const [, cache] of entriesAt(values, 'cache'))
-    if ('hit_ratio' in cache) cache['hit_ratio'] = 0;
+  forceMisses(values);
   startCold(values);
   return { values, unprobed, readers };
 }

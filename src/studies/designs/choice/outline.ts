@@ -228,9 +228,10 @@ function wire(values: Values, { design, additions }: Parts, basis: Basis, order:
   inheritHitRatio(values, basis.run.values);
   const routes = routesIn(values).filter((each) => !ownRoutes.includes(each));
   if (routes.length > 0) {
-    const cached = { cache: structuredClone(values['cache']) };
-    applyOverrides(cached, design, basis);
-    shareReads(wiringOf(values), routes, readWorkOf(basis.demands, hitRatioIn(cached)));
+    // `--set` may change the hit ratio, but must be applied last to change the routes too.
+    const overridden = { ...values };
+    applyOverrides(overridden, design, basis);
+    shareReads(wiringOf(values), routes, readWorkOf(basis.demands, hitRatioIn(overridden)));
   }
   if (order.coordinator) equipCoordinator(wiringOf(values), order.coordinator);
   if (order.pooler) scalePoolers(wiringOf(values), order.pooler.processes);

@@ -4,6 +4,7 @@
  * missing standbys lose power, and the load begins once the topology has noticed that.
  */
 
+import { removeLostCaches } from '../../../components/catalog.ts';
 import { entriesAt, type Values } from '../../../components/wiring/values.ts';
 import { SECOND, toSeconds } from '../../../kernel/time.ts';
 import { withoutServers } from '../../../measure/reading.ts';
@@ -95,7 +96,7 @@ export async function runWorstSurvivors(
     if (arranged === null) return null;
     const changes = {
       ...arranged,
-      ...removeLostCaches(run, after),
+      ...removeLostCaches(run.scenario, after.scenario),
       ...delayLoad(run, stall, settling),
     };
     const prepared = await prepare(simulator, { run, changes });
@@ -203,14 +204,6 @@ function rearrange(run: Run, before: Topology, after: Topology, named?: string):
     servers: Object.fromEntries(servers),
     faults: missing.map(({ name }) => ({ at: '1s', power_off: name })),
   };
-}
-
-/** The application has stopped asking a lost cache by the time that the load is measured. */
-function removeLostCaches({ scenario }: Run, after: Situation): Changes {
-  const lost = [...scenario.caches.keys()].filter((name) => !after.scenario.caches.has(name));
-  if (lost.length === 0) return {};
-  if (after.scenario.caches.size === 0) return { cache: null };
-  return Object.fromEntries(lost.map((name) => [`cache.${name}`, null]));
 }
 
 /** Drops the metrics of the lost servers, whose growing lag is no sign of overload. */
