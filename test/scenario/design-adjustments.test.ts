@@ -41,6 +41,16 @@ describe('an entry of `servers`', () => {
     expect(ignored(text)).toEqual([]);
   });
 
+  test.each([
+    ['{pg1: {}, pg4: {standby_of: pg1}}', 'servers: is taken to adjust .* pg1, pg2, pg3, pg4;'],
+    ['{main: {}, pg2: {zone: c}}', 'servers: is taken to adjust .* main, pg2, pg3;'],
+    ['{main: {}, copy: {standby_of: main}}', 'design: replaces servers.copy;'],
+    ['{pg4: {standby_of: pg1}}', '^$'],
+    ['{pg2: {zone: c}}', '^$'],
+  ])('is named where its name decides what %s means', (written, text) => {
+    expect(warnings(fileOf('patroni', `servers: ${written}`)).join()).toMatch(new RegExp(text));
+  });
+
   test('names the primary beside an adjusted standby', () => {
     const values = valuesOf(fileOf('patroni', 'servers: {pg2: {zone: c}, main: {}}'));
     expect(Object.keys(values.servers)).toEqual(['main', 'pg2', 'pg3']);

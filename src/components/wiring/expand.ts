@@ -1,14 +1,14 @@
 /** Expands a scenario's `design` into the sections that it stands for. */
 
 import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
-import { type Path, pathText } from '../../scenario/problem.ts';
+import { listed, type Path, pathText } from '../../scenario/problem.ts';
 import { adjust, withoutAdjustments } from './adjustments.ts';
 import { applyDesign } from './apply.ts';
 import { withDesignAssumptions } from './assumptions.ts';
 import { parseDesign, RULES } from './catalog.ts';
 import { keepLostValues } from './lost-values.ts';
 import { CannotWire } from './rules.ts';
-import { copyOf, type Values, valueAt } from './values.ts';
+import { copyOf, mapAt, type Values, valueAt } from './values.ts';
 import { readWritten, type Written } from './written.ts';
 
 const AT = ['design'];
@@ -35,6 +35,7 @@ function expand(expansion: Expansion, given: string): void {
   const values = withoutAdjustments(copyOf(written.values), written);
   for (const note of applyDesign(values, parsed)) expansion.warning('adjusted-value', AT, note);
   adjust(values, written);
+  nameGuess(expansion, written, values);
   const lost = keepLostValues(values, written);
   // A variant or sweep point changes the design on purpose, and the base still has the file's keys.
   const isOnPurpose = !written.isFilesDesign && !expansion.isChangedByOption(AT);
@@ -44,6 +45,16 @@ function expand(expansion: Expansion, given: string): void {
   const added = Object.keys(values).filter((key) => !(key in expansion.value));
   expansion.value = withDesignAssumptions(expansion.value, values, parsed);
   for (const key of added) expansion.setOrigin([key], (each) => origin({ ...each, path: AT }));
+}
+
+/** Says that servers which could stand by themselves were taken to adjust the design. */
+function nameGuess(expansion: Expansion, written: Written, values: Values): void {
+  if (!written.isGuessed || !written.isFilesDesign) return;
+  const names = listed(Object.keys(mapAt(values, 'servers')));
+  const why =
+    `is taken to adjust the design, because of its names, so the servers are ${names}; to have ` +
+    'only the servers that you wrote, remove `design`';
+  expansion.warning('adjusted-value', ['servers'], why, { atKey: true });
 }
 
 /** Gives a replaced topology one warning with all that it has lost, and any other key its own. */

@@ -27,6 +27,8 @@ export interface Written {
   readonly topology: 'complete' | 'primary' | 'adjustments';
   /** The entry of `servers` that is the design's primary, unless the topology is complete. */
   readonly primary?: string | undefined;
+  /** Set if the servers could stand by themselves, and only their names make them adjustments. */
+  readonly isGuessed?: boolean;
 }
 
 export function readWritten(
@@ -52,7 +54,7 @@ function readServers(
   values: Readonly<Values>,
   names: readonly string[],
   parts: DesignName,
-): Pick<Written, 'topology' | 'primary'> {
+): Pick<Written, 'topology' | 'primary' | 'isGuessed'> {
   const keyOf = (name: string, key: string) => valueAt(values, ['servers', name, key]);
   const isStandby = (name: string) => keyOf(name, 'standby_of') !== undefined;
   const isGroup = (name: string) => keyOf(name, 'replicas') !== undefined;
@@ -70,8 +72,9 @@ function readServers(
   const skipsNumbers =
     primary === FIRST_SERVER &&
     names.some((name) => Number(/^pg(\d+)$/.exec(name)?.[1]) > names.length);
-  if (primary === undefined || missing.length > 0 || own.length < roots.length || skipsNumbers)
-    return { topology: 'adjustments', primary };
+  if (primary === undefined || missing.length > 0) return { topology: 'adjustments', primary };
+  if (own.length < roots.length || skipsNumbers)
+    return { topology: 'adjustments', primary, isGuessed: true };
   return names.length > 1 || isGroup(primary)
     ? { topology: 'complete' }
     : { topology: 'primary', primary };
