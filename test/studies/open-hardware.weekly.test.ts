@@ -4,6 +4,7 @@ import { chooseOpenHardware } from '../../src/studies/choose/open/choose.ts';
 import { samplesOf } from '../../src/studies/experiments/executor.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { planSizing } from '../../src/studies/size/plan.ts';
+import { choicesOf } from '../../src/studies/size/space.ts';
 import { searchWarnings } from '../../src/studies/size/warnings.ts';
 import { load } from '../scenario/support.ts';
 
@@ -75,4 +76,61 @@ test('`size` names the key as ignored', async () => {
   const plan = await planSizing(runWith('workload.transactions.sum=SELECT 1'), simulator, 1);
   const texts = searchWarnings(plan, []).map(({ text }) => text);
   expect(texts).toContainEqual(expect.stringMatching(/^size.hardware is ignored/));
+});
+
+const lone = (machine: string, size: string, more = '') =>
+  load(`duration: 3s
+warmup: 1s
+hardware: {db: {${machine}}}
+servers: {pg1: {}}
+workload: {pgbench: {scale: 1}, clients: {app: {rate: 20/s}}}
+size: {${size}}
+${more}`).runs[0];
+const refusalOf = (run) =>
+  chooseOpenHardware(run, simulator).then(
+    ({ choice }) => choice,
+    ({ problems }) => problems,
+  );
+
+test.each([
+  ['disk: {size: 300GB}', 'm7g.large', 300],
+  ['disk: {kind: gp3, size: 12GB}', 'm7g.large', 12],
+  ['disk: {size: 250GB}', 'db.m7g.large', 250],
+])('%s is kept on %s, which costs as much as when it is written', async (disk, type, size) => {
+  const open = lone(disk, `hardware: db, instances: [${type}]`);
+  const { run } = await chooseOpenHardware(open, simulator);
+  const written = lone(`instance: ${type}, disk: {kind: gp3, size: ${size}GB}`, '');
+  const samples = await samplesOf(simulator, [run, written], 7);
+  const [own, expected] = samples.map(({ result }) => result.metrics['cost.monthly']);
+  expect(own).toBeCloseTo(expected);
+  expect(run.scenario.hardware.get('db').disk.sizeBytes).toBe(size * 2 ** 30);
+});
+
+test.each([
+  ['disk: {size: 5000TB}', 'hardware: db'],
+  ['disk: {kind: gp3, size: 5000TB}', 'hardware: db'],
+  ['disk: {size: 10GB}', 'hardware: db, instances: [db.m7g.large]'],
+])('%s is refused with %s, because it is not on sale', async (disk, size) => {
+  expect(await refusalOf(lone(disk, size))).toMatchObject([{ what: 'hardware.db.disk.size' }]);
+});
+
+test.each([
+  ['db.m7g.large', 'patroni: {}'],
+  ['db.m7g.large, m7g.large', ''],
+])('open hardware refuses [%s] with "%s"', async (types, more) => {
+  expect(await refusalOf(lone('', `hardware: db, instances: [${types}]`, more))).toMatchObject([
+    { what: 'size.instances', why: expect.stringMatching(/class of RDS.*such as m7g.large/) },
+  ]);
+});
+
+test('`size` tries a class on its service, and on EC2 only beside it', async () => {
+  const tried = async (size: string) => {
+    const { current, section } = await planSizing(lone('', size), simulator, 1);
+    return choicesOf(current, section).map(({ storage, instance }) => `${storage} ${instance}`);
+  };
+  const [ec2, rds] = ['local m7g.large', 'rds db.m7g.large'];
+  expect(await tried('instances: db.m7g.large')).toEqual([rds]);
+  expect(await tried('instances: [db.m7g.large, c7g.large]')).toEqual([rds, 'local c7g.large']);
+  expect(await tried('instances: db.m7g.large, storage: [local, rds]')).toEqual([ec2, rds]);
+  await expect(tried('instances: db.m7g.large, storage: local')).rejects.toThrow(/class of RDS/);
 });

@@ -1,10 +1,13 @@
 /** Lists the instance types among which `size` and `compare` choose. */
 
-import { classOf, currentInstances } from '../../components/wiring/hosting.ts';
+import { serviceNamed } from '../../components/services/catalog.ts';
+import { classOf, currentInstances, SELF_MANAGED } from '../../components/wiring/hosting.ts';
 import type { Hosting } from '../../components/wiring/rules.ts';
 import { cpuSpeedOf } from '../../hardware/presets/cpu-speeds.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { instancesMatching } from '../../scenario/schema/size.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { CannotStudy } from '../simulator.ts';
 
 /** A type is left out if this multiple of its price buys this multiple of its CPU speed. */
 const BETTER_BUY = { price: 1.08, speed: 1.7 };
@@ -25,11 +28,23 @@ export function candidateTypes(hosting: Hosting, region: string, own: Instance |
     .sort((a, b) => a.hourlyPrice - b.hourlyPrice);
 }
 
+/** Returns the types that patterns select, under the names that they were given. */
+export function listedTypes(patterns: readonly string[] = []): Instance[] {
+  return patterns.flatMap(instancesMatching).map((name) => findInstance(name)!);
+}
+
+/** Refuses a service's class in `size.instances`, where the servers cannot run in that service. */
+export function refuseClass(run: Run, type: Instance, reason: string): never {
+  const twin = classOf(type, SELF_MANAGED);
+  const fix = twin === type ? 'an instance type of the cloud' : `a type such as ${twin.name}`;
+  const service = serviceNamed(type.service)!.title;
+  const why = `${type.name} is a class of ${service}, but ${reason}; name ${fix} instead`;
+  throw new CannotStudy([run.locate({ path: ['size', 'instances'], why })]);
+}
+
 /** Returns the types that patterns select. Where shapes are sold, each shape counts once. */
 export function findTypes(patterns: readonly string[], hosting: Hosting): Instance[] {
-  const types = patterns
-    .flatMap(instancesMatching)
-    .map((name) => classOf(findInstance(name)!, hosting));
+  const types = listedTypes(patterns).map((each) => classOf(each, hosting));
   const keys = types.map(({ name, vcpus, memoryBytes }) =>
     hosting.sellsShapes ? `${vcpus} ${memoryBytes}` : name,
   );

@@ -52,7 +52,7 @@ export function offersOn(
   return [...usual, ...faster].map((disk) => ({ instance: name, disk }));
 }
 
-function purchaseOf({ kind, sellsShapes }: Hosting, host: Instance | null): Purchase {
+export function purchaseOf({ kind, sellsShapes }: Hosting, host: Instance | null): Purchase {
   const instance = sellsShapes ? null : host;
   const shape = host && { instance, cores: host.vcpus, memoryBytes: host.memoryBytes };
   return { host, shape, terms: serviceNamed(host?.service ?? kind)?.volumes };

@@ -23,7 +23,7 @@ const STEP = 10 * GIB;
  * The largest single volume of Amazon EBS (gp3, io2), of Google's Persistent Disk and Hyperdisk,
  * and of Azure's Premium SSD v2, by their documentation. Striping over several is left out.
  */
-const LARGEST_VOLUME = 65_536 * GIB;
+export const LARGEST_VOLUME = 65_536 * GIB;
 /** Vendors' tiers and limits are powers of two, or one GiB less: here from 32 GiB to 64 TiB. */
 export const TIERS = Array.from({ length: 12 }, (_, i) => (32 << i) * GIB);
 
@@ -52,19 +52,25 @@ export function isLocal(kind: string): boolean {
   return findDisk(kind)!.attached === 'local';
 }
 
-export function isSold(disk: DiskChoice, { terms, shape }: Purchase): boolean {
+export function isSold(disk: DiskChoice, purchase: Purchase): boolean {
+  const { terms } = purchase;
+  return (!terms || terms.kinds.includes(disk.kind)) && brokenLimits(disk, purchase).length === 0;
+}
+
+/** Returns the vendor's limits on size and speed that a disk breaks. */
+export function brokenLimits(disk: DiskChoice, { terms, shape }: Purchase): readonly string[] {
   const { kind, bytes, iops, bytesPerSecond } = disk;
-  if (terms && !terms.kinds.includes(kind)) return false;
-  if (bytes === null) return true;
+  if (bytes === null) return [];
   const wanted = { sizeBytes: bytes, iops, throughputBytesPerSecond: bytesPerSecond };
   const broken = terms && shape && terms.objections(kind, wanted, shape);
-  return (broken ?? findDisk(kind)!.refusals(wanted)).length === 0;
+  return broken ?? findDisk(kind)!.refusals(wanted);
 }
 
 /**
  * A volume without a size gets half as much again as is needed today plus the growth, or the size
  * that the scenario states if that is larger. If that size is not sold, it gets the next larger
- * one, or else the largest. Local drives come in the instance's size.
+ * one, or else the largest. An open entry keeps exactly the size that it states. Local drives come
+ * in the instance's size.
  */
 export function withSize(
   current: Current,
@@ -76,6 +82,7 @@ export function withSize(
   if (disk.bytes !== null) return disk;
   if (isLocal(disk.kind))
     return { ...disk, bytes: host?.local ? Math.floor(host.local.bytes / GIB) * GIB : null };
+  if (current.openEntry?.diskBytes) return { ...disk, bytes: current.openEntry.diskBytes };
   const roomy = ROOM * neededBytes(current) + growthDays * current.bytesPerDay;
   const isProvisioned = disk.iops !== null || disk.bytesPerSecond !== null;
   // gp3 allows 500 IOPS per GB, and io1 50.

@@ -23,6 +23,8 @@ export interface OpenEntry {
   readonly servers: readonly string[];
   /** Those of `servers` for which the scenario states no shared_buffers. */
   readonly unsized: readonly string[];
+  /** The size of the disk, if the entry states it. */
+  readonly diskBytes: number | null;
 }
 
 /** The hardware that servers get in place of their own. */

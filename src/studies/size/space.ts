@@ -10,7 +10,14 @@ import type { Choice, CommitLevel, StorageKind } from '../choose/choice.ts';
 import { waitsForStandby } from '../choose/choice.ts';
 import { type Current, hasDisk } from '../choose/current.ts';
 import { limitsDowntime, limitsLoss } from '../choose/implied.ts';
-import { candidateTypes, familyOf, findTypes, speedOf } from '../choose/instance-types.ts';
+import {
+  candidateTypes,
+  familyOf,
+  findTypes,
+  listedTypes,
+  refuseClass,
+  speedOf,
+} from '../choose/instance-types.ts';
 import { GROWTH_DAYS, offersOn } from '../choose/offers.ts';
 import type { Search } from '../choose/standing.ts';
 
@@ -33,17 +40,37 @@ export function choicesOf(current: Current, given: SizeSection | null): Choice[]
   const days = given?.growth_days ?? GROWTH_DAYS;
   const listed = section ?? {};
   const pools = listed.pool_sizes ?? (section ? [0] : defaultPools(current));
-  const choices = (listed.storage ?? (section ? [current.storage] : defaultKinds(current))).flatMap(
-    (storage) =>
-      listTypes(current, hostingOf(storage), section)
-        .flatMap((type) => offersOn(type, current, hostingOf(storage), section, days))
-        .flatMap((hardware) =>
-          topologiesOf(current, listed, storage).flatMap((topology) =>
-            pools.map((poolSize): Choice => ({ storage, ...hardware, ...topology, poolSize })),
-          ),
+  const choices = listKinds(current, section).flatMap(([storage, ofKind]) =>
+    listTypes(current, hostingOf(storage), ofKind)
+      .flatMap((type) => offersOn(type, current, hostingOf(storage), section, days))
+      .flatMap((hardware) =>
+        topologiesOf(current, listed, storage).flatMap((topology) =>
+          pools.map((poolSize): Choice => ({ storage, ...hardware, ...topology, poolSize })),
         ),
+      ),
   );
   return distinct(choices);
+}
+
+/**
+ * Returns the kinds of storage, each with the section that lists its types. Unless the section
+ * names kinds, a service's class moves self-managed servers to that service. Throws `CannotStudy`.
+ */
+function listKinds(
+  current: Current,
+  section: SizeSection | null,
+): [StorageKind, SizeSection | null][] {
+  if (section === null) return defaultKinds(current).map((kind) => [kind, null]);
+  const kinds = section.storage ?? [current.storage];
+  const types = listedTypes(section.instances);
+  const ofService = types.find(({ service }) => service);
+  if (!ofService || kinds.some((kind) => kind !== 'local'))
+    return kinds.map((kind) => [kind, section]);
+  if (section.storage) refuseClass(current.run, ofService, 'size.storage has only `local`');
+  return [...Map.groupBy(types, ({ service }) => service ?? 'local')].map(([kind, own]) => [
+    kind,
+    { ...section, instances: own.map(({ name }) => name) },
+  ]);
 }
 
 /** Returns the types with which the search starts. Null stands for the scenario's own hardware. */

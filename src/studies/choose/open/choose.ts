@@ -29,7 +29,8 @@ import { type Plan, planSearch } from '../plan.ts';
 import { Reviews } from '../reviews.ts';
 import { searchCandidates } from '../search.ts';
 import { type MarginGoal, outcomeOf, type Search, trialsOf } from '../standing.ts';
-import { openEntryOf } from './entry.ts';
+import { openEntryOf, serviceOfListedTypes } from './entry.ts';
+import { withStatedDisk } from './stated-disk.ts';
 
 export interface OpenHardwareOptions {
   /** Defaults to the scenario's seed. */
@@ -119,7 +120,7 @@ async function planOpenSearch(
     primary: server,
     machine: machineOf(scenario, server.name),
     region: scenario.network.zones.get(server.zone)?.region ?? plan.current.region,
-    storage: service?.name ?? 'local',
+    storage: service?.name ?? serviceOfListedTypes(run, entry) ?? 'local',
   };
   return { ...plan, current, margin, wholeRun: 'needless' };
 }
@@ -131,7 +132,8 @@ function hasService({ scenario }: Run, entry: string): boolean {
 }
 
 /** Lists the types that the servers' hosting sells, each with its volumes. */
-function openChoices({ scenario, values }: Run, current: Current, entry: OpenEntry): Choice[] {
+function openChoices(run: Run, current: Current, entry: OpenEntry): Choice[] {
+  const { scenario, values } = run;
   const section = sizeSectionOf(values);
   const hosting = hostingOf(current.storage);
   const sold = candidateTypes(hosting, current.region, current.machine.instance);
@@ -145,7 +147,8 @@ function openChoices({ scenario, values }: Run, current: Current, entry: OpenEnt
   const offers = types
     .filter((type) => type && type.memoryBytes > Math.max(0, ...statedBuffers))
     .flatMap((type) => offersOn(type, current, hosting, section?.disks ? section : null, days));
-  const distinct = new Map(offers.map((offer) => [JSON.stringify(offer), offer]));
+  const fitting = withStatedDisk(offers, entry, hosting, run);
+  const distinct = new Map(fitting.map((offer) => [JSON.stringify(offer), offer]));
   return [...distinct.values()].map((offer) => ({ ...choiceAsWritten(current), ...offer }));
 }
 

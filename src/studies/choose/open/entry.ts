@@ -1,16 +1,18 @@
 /** Reads which entry of `hardware` a scenario leaves open, and refuses one that is not rented. */
 
+import { managerOf } from '../../../components/managers/catalog.ts';
 import { isOnOwnMachines } from '../../../components/wiring/own-prices.ts';
 import { hasSetting } from '../../../components/wiring/tuning.ts';
-import { entriesAt } from '../../../components/wiring/values.ts';
+import { entriesAt, valueAt } from '../../../components/wiring/values.ts';
 import { cloudOf } from '../../../hardware/presets/region-prices.ts';
 import { type Warning, warnIf } from '../../../measure/warnings.ts';
 import type { Server } from '../../../scenario/model.ts';
 import { machineOf } from '../../../scenario/server-machine.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import type { OpenEntry } from '../../experiments/hardware.ts';
-import { openEntryNames } from '../../review/size-section.ts';
+import { openEntryNames, sizeSectionOf } from '../../review/size-section.ts';
 import { CannotStudy } from '../../simulator.ts';
+import { listedTypes, refuseClass } from '../instance-types.ts';
 
 /** Returns null if the scenario has no `size.hardware`. Throws `CannotStudy`. */
 export function openEntryOf(run: Run): OpenEntry | null {
@@ -40,7 +42,26 @@ export function openEntryOf(run: Run): OpenEntry | null {
   }
   const unsized = servers.filter((each) => !statesBuffers(run, each));
   const namesOf = (some: readonly Server[]) => some.map((each) => each.name);
-  return { name, servers: namesOf(servers), unsized: namesOf(unsized) };
+  const isSized = valueAt(values, ['hardware', name, 'disk', 'size']) !== undefined;
+  const diskBytes = isSized ? scenario.hardware.get(name)!.volume.sizeBytes : null;
+  return { name, servers: namesOf(servers), unsized: namesOf(unsized), diskBytes };
+}
+
+/**
+ * Returns the service whose classes `size.instances` lists for servers that are in no service;
+ * undefined if it lists none. Throws `CannotStudy` if the servers cannot move there.
+ */
+export function serviceOfListedTypes(run: Run, entry: OpenEntry): string | undefined {
+  const types = listedTypes(sizeSectionOf(run.values)?.instances);
+  const type = types.find(({ service }) => service);
+  if (type === undefined) return undefined;
+  const { manager } = managerOf(run.scenario);
+  const stranger = types.find(({ service }) => service !== type.service);
+  const other = [...run.scenario.servers.keys()].find((name) => !entry.servers.includes(name));
+  if (manager && !manager.byHand) refuseClass(run, type, `the servers run under ${manager.name}`);
+  if (other) refuseClass(run, type, `${other} is self-managed`);
+  if (stranger) refuseClass(run, type, `${stranger.name} is not`);
+  return type.service;
 }
 
 /** Warns that `subject`, which replaces all hardware, has no use for `size.hardware`. */
