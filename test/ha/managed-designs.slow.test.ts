@@ -81,7 +81,8 @@ describe('read replicas on RDS', () => {
     const servers = '{pg1: {}, copy: {standby_of: pg1}, mirror: {standby_of: pg1}}';
     const { brain } = load(minimal('rds: {read_replicas: [copy]}', servers)).scenario;
     expect(brain).toMatchObject({ idle: ['mirror'], readReplicas: ['copy'] });
-    const refused = (list) => problems(minimal(`rds: {read_replicas: ${list}}`, servers)).join();
+    const refused = (list) =>
+      problems(minimal(`rds: {deployment: instance, read_replicas: ${list}}`, servers)).join();
     expect(refused('[copy, mirror]')).toContain('found 0');
     expect(refused('[pg1, copy]')).toContain('not a standby');
     const below = '{pg1: {}, pg2: {standby_of: pg1}, pg3: {standby_of: pg2}}';

@@ -235,7 +235,7 @@ workload: {clients: {app: {connect: pg1}, reports: {connect: pg2, run: select-on
     ['pg_auto_failover: {nodes: {pg9: {}}}', 'is not a server'],
     ['pg_auto_failover: {number_sync_standbys: 1}', 'needs 2 standbys with replication_quorum'],
     ['rds: {}', 'needs exactly 1 of its servers to have standby_of; found 0'],
-    ['rds: {}', 'or remove the rds section for a Single-AZ instance'],
+    ['rds: {}', 'or set deployment: single-az'],
     ['aurora: {tiers: {pg9: 0}}', 'is not a server'],
     ['cloudnative_pg: {failoverdelay: 5}', 'did you mean failoverDelay?'],
     ['cloudnative_pg: {version: 1.29, primaryLease: {}}', 'requires version 1.30'],

@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { failuresOf } from '../../src/components/failures/catalog.ts';
+import { serviceOf } from '../../src/components/services/lookup.ts';
 import { simulate } from '../../src/run/simulate.ts';
-import { load, minimal, warnings } from './support.ts';
+import { topologyFrom } from '../../src/studies/estimate/topology.ts';
+import { load, minimal, problems, warnings } from './support.ts';
 
 const MIB = 1024 * 1024;
 const GIB = 1024 * MIB;
@@ -132,5 +135,64 @@ workload:
     const idle = run(on('t3.large'), 'count: 1, rate: 50/s');
     expect(idle.metrics['cost.monthly']).toBe(idle.price);
     expect(run(on('t3.large', 'price: 70'), 'count: 8').metrics['cost.monthly']).toBe(70);
+  });
+});
+
+describe('read replicas without a standby that takes over', () => {
+  const RDS = 'instance: db.m7g.large';
+  const file = (machine: string, section: string, primary = '') => `duration: 1s
+warmup: 0s
+${ZONES}
+hardware: {db: {${machine}}}
+servers: {main: {${primary}}, copy: {standby_of: main, replicas: 2}}
+workload:
+  pgbench: {scale: 1}
+  clients:
+    app:
+      {count: 16, rate: 50/s, run: select-only, connect: {hosts: copy, load_balance_hosts: random}}
+${section}`;
+  const factsOf = (text: string) => {
+    const [run] = load(text).runs;
+    const { scenario } = run;
+    const { metrics } = simulate(run);
+    const service = serviceOf(scenario, scenario.servers.get('main'));
+    return {
+      service: service.name,
+      sla: service.sla(scenario),
+      patches: service.patching(scenario.servers.get('main'), scenario),
+      cost: metrics['cost.instances'],
+      replacedAfter: failuresOf(scenario, run.values).find(({ id }) => id === 'host:copy-1').lasts,
+      members: topologyFrom(run).members,
+      reached: ['copy-1', 'copy-2'].map((name) => metrics[`servers.${name}.connections.max`] > 0),
+    };
+  };
+
+  test.each([
+    ['rds: {deployment: single-az}', RDS],
+    ['rds: {read_replicas: copy}', RDS],
+    ['rds: {read_replicas: [copy-1, copy-2]}', RDS],
+    ['cloud_sql: {availability: zonal}', 'instance: db-perf-optimized-N-2'],
+    ['azure_flexible: {read_replicas: copy}', 'instance: GP_Standard_D2ds_v5'],
+    ['alloydb: {availability: zonal}', 'cores: 2, memory: 16GB', 'storage: {kind: alloydb}'],
+  ])('%s is the same as its servers without a section', (section, machine, primary = '') => {
+    const facts = factsOf(file(machine, section));
+    expect(facts).toEqual(factsOf(file(machine, '', primary)));
+    expect(facts.reached).toEqual([true, true]);
+    expect(facts.cost).toBeGreaterThan(0);
+  });
+
+  test('an RDS standby that is not listed still takes over', () => {
+    const { brain } = load(file(RDS, 'rds: {read_replicas: copy-2}')).scenario;
+    expect(brain).toMatchObject({ deployment: 'instance', idle: ['copy-1'] });
+  });
+
+  test.each([
+    ['rds: {multi_az: false}', 'deployment'],
+    ['rds: {deployment: single}', 'single-az'],
+    ['cloud_sql: {read_replicas: copy}', 'availability'],
+    ['alloydb: {read_replicas: copy}', 'availability'],
+    ['azure_flexible: {high_availability: false}', 'read_replicas'],
+  ])('the guess %s is answered with %s', (section, meant) => {
+    expect(problems(file(RDS, section))).toEqual([expect.stringMatching(`(mean|use) .*${meant}`)]);
   });
 });

@@ -12,6 +12,7 @@ import { applyDesign } from '../wiring/apply.ts';
 import { DESIGNS } from '../wiring/catalog.ts';
 import { CannotWire } from '../wiring/rules.ts';
 import { mapAt } from '../wiring/values.ts';
+import type { Wiring } from '../wiring/wiring.ts';
 import type { Cause, Edit, HarmfulFailure, Incident } from './cause.ts';
 import { PRICES } from './common.ts';
 import { listRestartCauses } from './restarts.ts';
@@ -156,19 +157,24 @@ function secondProcesses(scenario: Scenario, failures: readonly HarmfulFailure[]
 
 /** Moves a cluster whose primary nothing replaces to the nearest design that fails over. */
 function automaticFailover(scenario: Scenario, failures: readonly HarmfulFailure[]): Cause[] {
-  const { manager } = managerOf(scenario);
+  const { manager, spec } = managerOf(scenario);
   const [primary, other] = [...scenario.servers.values()].filter(({ standbyOf }) => !standbyOf);
   const stopping = [`host:${primary!.name}`, `zone:${primary!.zone}`];
   // The loss of the only zone is computed, and `waits` is set only for a simulated failure.
   const waits = failures.some(
     ({ id, kind, waits }) => (waits || kind === 'zone') && stopping.includes(id),
   );
-  const isAutomatic = manager !== undefined && !manager.byHand && scenario.servers.size > 1;
+  const candidates = scenario.servers.size - 1 - (spec.readReplicas?.length ?? 0);
+  const isAutomatic = manager !== undefined && !manager.byHand && candidates > 0;
   if (!waits || other !== undefined || isAutomatic) return [];
-  const kind = serviceOf(scenario, primary!)?.name ?? 'local';
+  const service = serviceOf(scenario, primary!);
+  const kind = service?.name ?? 'local';
   const design = DESIGNS.find(({ hosting, failsOver }) => failsOver && hosting.kind === kind);
   if (design === undefined) return [];
-  const edit: Edit = ({ values }) => applyDesign(values, { design, additions: [] });
+  // A design would replace the read replicas, which a service keeps beside its new standby.
+  const own = spec.readReplicas?.length ? service?.formats?.[0]?.remedies?.['failover'] : null;
+  const usual = ({ values }: Wiring) => void applyDesign(values, { design, additions: [] });
+  const edit: Edit = own ? (wiring) => own.apply(wiring, usual) : usual;
   return [
     {
       name: 'no-automatic-failover',
@@ -176,7 +182,7 @@ function automaticFailover(scenario: Scenario, failures: readonly HarmfulFailure
       applies: true,
       why: 'nothing replaces a lost primary automatically',
       price: 'there are more parts to run',
-      title: `automatic failover (design: ${design.name})`,
+      title: own?.title ?? `automatic failover (design: ${design.name})`,
       harms: ['outage'],
       edit,
     },

@@ -309,7 +309,8 @@ class ServerSite {
 
   private get failsOver(): boolean {
     const { readReplicas = [] } = managerOf(this.scenario).spec;
-    return this.manager !== undefined && this.peers.some((each) => !readReplicas.includes(each));
+    const canLead = [this.name, ...this.peers].filter((each) => !readReplicas.includes(each));
+    return this.manager !== undefined && canLead.length > 1;
   }
 
   /** Whether commits may wait for this standby. */

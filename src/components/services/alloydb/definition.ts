@@ -36,7 +36,7 @@ export const alloyDb: Service<{ manager: typeof alloyDbManager; storage: typeof 
     prices: () => Object.values(PRICES),
     backups,
     patching: ({ name }) => [nearZeroDowntime(name)],
-    sla: ({ brain }) => (brain?.kind === 'alloydb' ? SLA : null),
+    sla: ({ brain }) => (brain?.kind === 'alloydb' && brain.standbyNodes.length > 0 ? SLA : null),
     lacksCitus: true,
     settingPrefixes: ['alloydb.', 'google_columnar_engine.'],
   };

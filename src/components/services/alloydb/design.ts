@@ -53,8 +53,12 @@ function useOwnCpu(wiring: Wiring): void {
 export const wiring: WiringRules = {
   section: 'alloydb',
   designs: [design],
-  idleStandby: ({ standby }, standbys) => (typeof standby === 'string' ? standby : standbys[0]),
+  idleStandby({ availability, standby }, standbys) {
+    if (availability === 'zonal') return undefined;
+    return typeof standby === 'string' ? standby : standbys[0];
+  },
   prepareReplica(wiring, name) {
+    if (mapAt(wiring.values, 'alloydb')['availability'] === 'zonal') return;
     const standby = wiring.standbysOf(wiring.primary).find((each) => each !== name);
     if (standby !== undefined) mapAt(wiring.values, 'alloydb')['standby'] ??= standby;
   },

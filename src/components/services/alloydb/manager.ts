@@ -11,6 +11,7 @@ import {
   optional,
   section,
   settingsShape,
+  word,
 } from '../../../scenario/schema/values.ts';
 import { ofDuration } from '../../failures/jitter.ts';
 import {
@@ -44,6 +45,11 @@ const STARTUP = { kind: 'uniform', min: 10 * SECOND, max: 25 * SECOND } as const
 const HEALTH_CHECK = healthCheckWith(THRESHOLDS);
 
 const schema = section('alloydb', {
+  availability: optional(
+    word('regional', 'zonal'),
+    '`regional`: a standby node takes over. `zonal`: a basic instance, whose standbys are all ' +
+      'read pool nodes; default regional',
+  ),
   standby: optional(
     name,
     'the standby node, which takes no connections; default the first standby. Other standbys are ' +
@@ -65,7 +71,7 @@ const schema = section('alloydb', {
 const sections = {
   alloydb: optional(
     schema,
-    "fail over as a highly available AlloyDB instance does; implies AlloyDB's storage",
+    "run the servers in AlloyDB, by default highly available; implies AlloyDB's storage",
   ),
 };
 
@@ -83,12 +89,16 @@ export const alloyDbManager: Manager<typeof sections, AlloyDbSpec> = {
   name: 'alloydb',
   wiring,
   sections,
+  synonyms: {
+    'alloydb.availability': 'availability_type high_availability deployment read_replicas',
+  },
   switchesOver: true,
   hosting: 'service',
   missingEndpoint: MISSING_ENDPOINT,
   imposedSettings: () => standbyNamesBy('AlloyDB'),
   resolve,
-  lint() {
+  lint({ standbyNodes }) {
+    if (standbyNodes.length === 0) return [];
     const why =
       "failover times follow Google's claims of up to 30 s for detection and less than 30 s " +
       'for the start on the standby node; they are not measurements';
@@ -98,7 +108,7 @@ export const alloyDbManager: Manager<typeof sections, AlloyDbSpec> = {
     names: standbyNodes,
     why:
       'the standby node, which takes no connections before a failover; add another standby as a ' +
-      'read pool node, and read from that',
+      'read pool node, or set alloydb.availability: zonal',
   }),
   clustersObjection: withoutCitus('AlloyDB'),
   isLossless: () => true,
@@ -124,7 +134,7 @@ export const alloyDbManager: Manager<typeof sections, AlloyDbSpec> = {
     slowHealthCheck(spec),
     {
       name: 'alloydb-cold-standby',
-      applies: spec.startup !== null,
+      applies: spec.startup !== null && spec.standbyNodes.length > 0,
       harms: ['promotion'],
       why: 'Postgres must first start on the standby node',
       title: 'a hot standby',
@@ -150,16 +160,25 @@ function resolve(resolving: ManagerResolving, given: Given<typeof sections>): Al
   const standbys = [...servers.values()].filter(({ standbyOf }) => standbyOf !== null);
   const names = standbys.map(({ name }) => name);
   const { standby, startup = STARTUP } = given;
-  const standbyNodes = clustersIn(servers).flatMap(({ primary, standbys: own }) => {
-    const node = own.find(({ name }) => name === standby) ?? own[0];
-    const why = `needs a standby node; add a standby of ${primary.name} in another zone`;
-    if (node === undefined) context.findings.problem(['alloydb'], why, { atKey: true });
-    return node?.name ?? [];
-  });
+  const isZonal = given.availability === 'zonal';
+  const standbyNodes = (isZonal ? [] : clustersIn(servers)).flatMap(
+    ({ primary, standbys: own }) => {
+      const node = own.find(({ name }) => name === standby) ?? own[0];
+      const fix = `add a standby of ${primary.name} in another zone, or set availability: zonal`;
+      const why = `needs a standby node; ${fix}`;
+      if (node === undefined) context.findings.problem(['alloydb'], why, { atKey: true });
+      return node?.name ?? [];
+    },
+  );
   if (standby !== undefined && names.length > 0 && !names.includes(standby)) {
     unknownName(context, ['alloydb', 'standby'], standby, 'a standby', names);
   }
-  if (given.hot_standby && given.startup !== undefined) {
+  for (const key of ['standby', 'hot_standby', 'startup'] as const) {
+    if (!isZonal || given[key] === undefined) continue;
+    const why = 'has no effect: a basic instance does not fail over';
+    context.findings.omission('ignored-key', 'none', ['alloydb', key], why);
+  }
+  if (!isZonal && given.hot_standby && given.startup !== undefined) {
     context.findings.omission(
       'ignored-key',
       'none',
@@ -174,6 +193,7 @@ function resolve(resolving: ManagerResolving, given: Given<typeof sections>): Al
       (name) => standbyNodes.includes(name) || !names.includes(name),
     ),
     standbyNodes,
+    readReplicas: names.filter((name) => !standbyNodes.includes(name)),
     startup: given.hot_standby ? null : startup,
   };
 }

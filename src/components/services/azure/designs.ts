@@ -5,6 +5,7 @@ import { pairedRegion } from '../../../hardware/presets/second-region.ts';
 import { addPrimaryRecord } from '../../wiring/records.ts';
 import type { Design, Hosting, WiringRules } from '../../wiring/rules.ts';
 import { mapAt, remove, type Values } from '../../wiring/values.ts';
+import { isReadReplica } from '../read-replicas.ts';
 
 export const TITLE = 'Azure Flexible Server';
 
@@ -71,7 +72,7 @@ const zoneRedundant: Design = {
 };
 
 function idleStandby(section: Values, standbys: readonly string[]): string | undefined {
-  return standbys.find((name) => ![section['read_replicas']].flat().includes(name));
+  return standbys.find((name) => !isReadReplica(section, name));
 }
 
 export const azureWiring: WiringRules = {

@@ -89,6 +89,7 @@ export const azureManager: Manager<typeof sections, AzureSpec> = {
   name: FLEXIBLE_SERVER,
   wiring: azureWiring,
   sections,
+  synonyms: { [`${FLEXIBLE_SERVER}.read_replicas`]: 'high_availability availability deployment' },
   switchesOver: true,
   hosting: 'service',
   missingEndpoint: MISSING_ENDPOINT,

@@ -88,7 +88,10 @@ export const cloudSqlManager: Manager<typeof sections, CloudSqlSpec> = {
   name: 'cloud_sql',
   wiring,
   sections,
-  synonyms: { 'design=cloud-sql': 'gcp google' },
+  synonyms: {
+    'cloud_sql.availability': 'availability_type high_availability deployment read_replicas',
+    'design=cloud-sql': 'gcp google',
+  },
   switchesOver: true,
   hosting: 'service',
   missingEndpoint: MISSING_ENDPOINT,

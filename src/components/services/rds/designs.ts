@@ -2,8 +2,9 @@
 
 import { addPrimaryRecord, addReaderRecord } from '../../wiring/records.ts';
 import type { Design, Endpoints, Hosting, WiringRules } from '../../wiring/rules.ts';
-import { mapAt, remove } from '../../wiring/values.ts';
+import { mapAt, remove, type Values } from '../../wiring/values.ts';
 import type { Wiring } from '../../wiring/wiring.ts';
+import { isReadReplica } from '../read-replicas.ts';
 import { chooseCopyRegion } from './backup-regions.ts';
 import { CLASS_PREFIX, COMMON_CLASSES, isRdsClass } from './classes.ts';
 
@@ -23,9 +24,12 @@ const RDS: Hosting = {
     const own = 'rds' in values ? (isCluster(wiring) ? 2 : 1) : null;
     const section = mapAt(values, 'rds');
     if (standbys !== before) remove(section, 'read_replicas');
+    // A Single-AZ instance that has read replicas already gets more of them.
+    if (section['deployment'] === 'single-az' && before > 0) return;
     // Standbys beyond those of the deployment are read replicas.
     const staysAsItIs = own !== null && standbys >= own && (before > own || standbys > 2);
-    if (!staysAsItIs) section['deployment'] = standbys === 2 ? 'cluster' : 'instance';
+    if (!staysAsItIs || section['deployment'] === 'single-az')
+      section['deployment'] = standbys === 2 ? 'cluster' : 'instance';
   },
 };
 
@@ -79,14 +83,15 @@ const cluster: Design = {
 };
 
 const isCluster = ({ values }: Wiring) => mapAt(values, 'rds')['deployment'] === 'cluster';
+const hasMirror = ({ deployment }: Values) => (deployment ?? 'instance') === 'instance';
 
 export const rdsWiring: WiringRules = {
   section: 'rds',
   designs: [singleZone, multiAz, cluster],
-  hasMirror: ({ deployment }) => deployment !== 'cluster',
+  hasMirror,
   hasSynchronousStandby: ({ deployment }) => deployment === 'cluster',
-  idleStandby: ({ deployment, read_replicas: replicas }, standbys) =>
-    standbys.find((name) => deployment !== 'cluster' && ![replicas].flat().includes(name)),
+  idleStandby: (section, standbys) =>
+    hasMirror(section) ? standbys.find((name) => !isReadReplica(section, name)) : undefined,
   readers: (wiring) => (isCluster(wiring) ? Object.keys(wiring.servers) : []),
   // RDS User Guide, "Limitations of Multi-AZ DB clusters"; the API's SourceDBClusterIdentifier.
   remoteObjection: (wiring, copy) =>
@@ -95,6 +100,7 @@ export const rdsWiring: WiringRules = {
       : null,
   prepareReplica(wiring, name) {
     const section = mapAt(wiring.values, 'rds');
+    if (section['deployment'] === 'single-az') return;
     const others = wiring.standbysOf(wiring.primary).filter((each) => each !== name);
     const known = section['read_replicas'] ?? others.slice(isCluster(wiring) ? 2 : 1);
     section['read_replicas'] = [known, name].flat();

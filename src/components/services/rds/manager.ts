@@ -1,4 +1,4 @@
-/** Amazon RDS Multi-AZ, as a DB instance or a DB cluster. */
+/** Amazon RDS, as a Single-AZ instance, a Multi-AZ DB instance or a Multi-AZ DB cluster. */
 
 import type { Deployment } from '../../../ha/aws/deployment.ts';
 import { flowControl } from '../../../ha/aws/flow-control.ts';
@@ -6,6 +6,7 @@ import { MultiAzCluster } from '../../../ha/aws/multi-az-cluster.ts';
 import { MultiAzInstance } from '../../../ha/aws/multi-az-instance.ts';
 import { WithReadReplicas } from '../../../ha/aws/read-replicas.ts';
 import { HEALTH_CHECK_FACTS } from '../../../ha/aws/settings.ts';
+import { SingleInstance } from '../../../ha/aws/single-instance.ts';
 import { MINUTE, type Nanoseconds, SECOND } from '../../../kernel/time.ts';
 import { type DurationSpec, mostOf, toDistribution } from '../../../scenario/duration-spec.ts';
 import type { Scenario } from '../../../scenario/model.ts';
@@ -42,18 +43,20 @@ import {
   withoutCitus,
 } from '../control-plane.ts';
 import { rdsWiring } from './designs.ts';
-import { resolveRoles, STANDBYS } from './roles.ts';
+import { inferSingleAz, resolveRoles, STANDBYS } from './roles.ts';
 
 const schema = section('rds', {
   deployment: optional(
-    word('instance', 'cluster'),
+    word('instance', 'cluster', 'single-az'),
     '`instance`: one unreadable standby on a replicated volume. `cluster`: two readers, ' +
-      'one of which must confirm each commit; default instance',
+      'one of which must confirm each commit. `single-az`: nothing takes over; default ' +
+      'instance, or single-az if `read_replicas` lists every standby',
   ),
   read_replicas: optional(
     oneOrMore(name),
     'the standbys that are read replicas: asynchronous, readable and never promoted; default ' +
-      'those after the first (`instance`) or the first two (`cluster`) in file order',
+      'those after the first (`instance`) or the first two (`cluster`) in file order, or all ' +
+      '(`single-az`)',
   ),
   target_standby_apply_lag: optional(
     duration,
@@ -68,12 +71,12 @@ const schema = section('rds', {
   ),
 });
 
-const sections = { rds: optional(schema, 'fail over as Amazon RDS Multi-AZ does') };
+const sections = { rds: optional(schema, 'run the servers in Amazon RDS, by default as Multi-AZ') };
 
 export interface RdsSpec extends AwsSpec {
   readonly kind: 'rds';
-  /** Multi-AZ DB instance or Multi-AZ DB cluster. */
-  readonly deployment: 'instance' | 'cluster';
+  /** Multi-AZ DB instance, Multi-AZ DB cluster or Single-AZ instance. */
+  readonly deployment: 'instance' | 'cluster' | 'single-az';
   /** Time from the failover decision until Postgres starts on the volume's other copy. */
   readonly attachment: DurationSpec;
   /** The standbys that are never promoted. */
@@ -84,7 +87,7 @@ export interface RdsSpec extends AwsSpec {
 
 /** Returns the scenario's Multi-AZ deployment; null for Single-AZ. */
 export function deploymentOf({ brain }: Scenario): RdsSpec | null {
-  return brain?.kind === 'rds' ? brain : null;
+  return brain?.kind === 'rds' && brain.deployment !== 'single-az' ? brain : null;
 }
 
 export const rdsManager: Manager<typeof sections, RdsSpec> = {
@@ -93,6 +96,9 @@ export const rdsManager: Manager<typeof sections, RdsSpec> = {
   sections,
   synonyms: {
     rds: 'multi_az',
+    'rds.deployment': 'multi_az single_az availability high_availability',
+    'rds.deployment=single-az': 'single zonal standalone',
+    'rds.deployment=instance': 'multi_az',
     'design=rds': 'aws rds_single rds_single_az single_az',
     'design=rds-cluster': 'rds_multi_az_cluster multi_az_cluster rds_multi_az_db_cluster',
     'design=rds-multi-az': 'multi_az rds_ha',
@@ -101,6 +107,7 @@ export const rdsManager: Manager<typeof sections, RdsSpec> = {
   hosting: 'service',
   missingEndpoint: MISSING_ENDPOINT,
   imposedSettings: () => standbyNamesBy('RDS'),
+  complete: inferSingleAz,
   resolve: resolveRds,
   closedStandbys: ({ idle = [] }) => ({
     names: idle,
@@ -109,7 +116,7 @@ export const rdsManager: Manager<typeof sections, RdsSpec> = {
       'that serve reads in rds.read_replicas',
   }),
   clustersObjection: withoutCitus('RDS'),
-  isLossless: () => true,
+  isLossless: ({ deployment }) => deployment !== 'single-az',
   build: buildRds,
   recoveryDelays: ({ health, attachment }) => [
     RESTART_DELAY,
@@ -126,7 +133,7 @@ export const rdsManager: Manager<typeof sections, RdsSpec> = {
       name: 'rds-attachment',
       ...lowering(
         'rds.attachment',
-        spec.deployment === 'cluster' ? 0 : mostOf(spec.attachment),
+        spec.deployment === 'instance' ? mostOf(spec.attachment) : 0,
         SECOND,
       ),
       harms: ['promotion'],
@@ -169,7 +176,7 @@ const INSTANCE_HEALTH_CHECK = { unreachable_threshold: 10 };
 function resolveRds(resolving: ManagerResolving, given: Given<typeof sections>): RdsSpec {
   const { deployment = 'instance', attachment = ATTACHMENT } = given;
   const { standbys, readReplicas } = resolveRoles(resolving, deployment, given.read_replicas);
-  if (deployment === 'instance' && given.target_standby_apply_lag !== undefined) {
+  if (deployment !== 'cluster' && given.target_standby_apply_lag !== undefined) {
     const why = 'has no effect: only deployment: cluster has flow control';
     resolving.context.findings.omission(
       'ignored-key',
@@ -177,6 +184,10 @@ function resolveRds(resolving: ManagerResolving, given: Given<typeof sections>):
       ['rds', 'target_standby_apply_lag'],
       why,
     );
+  }
+  if (deployment === 'single-az' && given.attachment !== undefined) {
+    const why = 'has no effect: a Single-AZ instance does not fail over';
+    resolving.context.findings.omission('ignored-key', 'none', ['rds', 'attachment'], why);
   }
   const idle = deployment === 'instance' ? standbys : [];
   const defaults = deployment === 'instance' ? INSTANCE_HEALTH_CHECK : {};
@@ -196,10 +207,11 @@ function buildRds(site: ManagerSite, spec: RdsSpec): RunningManager {
   const sources = new Map(
     replicas.map((each) => [each, replicas.find((other) => other === each.upstream) ?? null]),
   );
-  return buildControlPlane(site, spec, new WithReadReplicas(multiAz(site, spec), sources));
+  return buildControlPlane(site, spec, new WithReadReplicas(deploy(site, spec), sources));
 }
 
-function multiAz(site: ManagerSite, spec: RdsSpec): Deployment {
+function deploy(site: ManagerSite, spec: RdsSpec): Deployment {
+  if (spec.deployment === 'single-az') return new SingleInstance();
   const { network, events, leadership } = site;
   const { leader } = leadership;
   const own = new Map([...site.instances].filter(([name]) => !spec.readReplicas.includes(name)));
