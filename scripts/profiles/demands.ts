@@ -8,6 +8,7 @@ import {
   WORKLOADS,
   type WorkloadName,
 } from '../../src/components/workloads/catalog.ts';
+import { distributionOf } from '../../src/components/workloads/values.ts';
 import { GIB } from '../../src/hardware/sizes.ts';
 import { significant } from '../../src/kernel/format.ts';
 import { ROOT } from '../../src/platform/assets.ts';
@@ -16,7 +17,7 @@ import { loadScenario } from '../../src/run/load.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import { WORKLOAD_NAMES } from '../../src/scenario/workload-names.ts';
 import { shippedPlans } from '../../src/sql/planner/cache.ts';
-import { applicationScenario, distributionOf } from '../../src/studies/designs/application.ts';
+import { applicationScenario } from '../../src/studies/designs/application.ts';
 import type { WorkloadProfile } from '../../src/studies/designs/workloads/demand.ts';
 import type { Demand } from '../../src/studies/estimate/demand.ts';
 import { profileDemand } from '../../src/studies/experiments/instruments/demand.ts';

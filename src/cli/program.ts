@@ -310,13 +310,16 @@ function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => vo
   reporting(compare)
     .addHelpText('after', COMPARE_EXAMPLES)
     .action(async (files: string[], options: CompareOptions & DesignsOptions) => {
-      const { asksForDesigns, designsAsFiles, misuseOf } = await import('./compare/misuse.ts');
-      const misuse = designsAsFiles(files, compare, io) ?? misuseOf(files, options);
+      const misuse = (await import('./compare/misuse.ts')).designsAsFiles(files, compare, io);
       if (misuse !== null) return finish(refuse([`pgherd: ${misuse}`], io));
-      const command = asksForDesigns(options)
-        ? (await import('./compare/designs.ts')).designsCommand
-        : (await import('./compare/scenarios.ts')).compareCommand;
-      finish(await command(files, options, io));
+      const asking = await (await import('./compare/question.ts')).readQuestion(files, options, io);
+      if (asking === null)
+        return finish(
+          await (await import('./compare/scenarios.ts')).compareCommand(files, options, io),
+        );
+      if ('messages' in asking) return finish(refuse(asking.messages, io));
+      const { designsCommand } = await import('./compare/designs.ts');
+      finish(await designsCommand(asking, { files, options }, io));
     });
 }
 

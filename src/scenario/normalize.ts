@@ -25,6 +25,7 @@ export type Normalized =
       readonly warnings: readonly ScenarioWarning[];
       /** The document's values with the content of the files that they name. */
       readonly values: Values;
+      readonly written: Values;
       readonly unsimulated: Unsimulated;
       readonly locate: Locate;
     }
@@ -66,7 +67,15 @@ export function normalize(document: ScenarioDocument, options: PipelineOptions):
     ...withoutMinorGuesses(found, resolved.measured).map((each) => locateWarning(locate, each)),
   ];
   const scenario = { ...resolved, gaps: gapsOf(resolved, all, values) };
-  return { ok: true, scenario, warnings: all, values, unsimulated, locate };
+  return {
+    ok: true,
+    scenario,
+    warnings: all,
+    values,
+    written: document.value,
+    unsimulated,
+    locate,
+  };
 }
 
 /** Returns the default scenario name: the file name without directory or extension. */

@@ -40,6 +40,8 @@ export interface Run {
   readonly scenario: Scenario;
   /** The values of a self-contained file for only this run, so without checks that name a run. */
   readonly values: Readonly<Record<string, unknown>>;
+  /** Its values as the user wrote them, before `builtin`, `design` and files are expanded. */
+  readonly written: Readonly<Record<string, unknown>>;
   /** The settings that `values` omits, which only a real program can apply. */
   readonly unsimulated?: Unsimulated;
   readonly observe: readonly Comparison[];
@@ -172,6 +174,7 @@ function baseRun(made: Extract<Normalized, { ok: true }>, document: ScenarioDocu
     patches: [],
     scenario,
     values,
+    written: made.written,
     unsimulated: made.unsimulated,
     ...judged,
   };
@@ -294,6 +297,7 @@ function variantRun(
     ok: true,
     run: {
       ...{ variant: name, kind: 'variant', title, set, patches, scenario, values: made.values },
+      written: made.written,
       unsimulated: made.unsimulated,
       ...judged,
     },
@@ -355,6 +359,7 @@ function pointRun(
       patches,
       scenario,
       values: made.values,
+      written: made.written,
       unsimulated: made.unsimulated,
       observe: [],
       expect: scenario.sweepExpect,

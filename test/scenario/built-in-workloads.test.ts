@@ -207,3 +207,12 @@ describe('a mistake has its place and its fix', () => {
     expect(problems[0]).toContain(why);
   });
 });
+
+test('a working set and a weight may be given as a size and a time', () => {
+  const withKeys = (keys) =>
+    workloadOf(fileWith(`app: {builtin: web, data: 80GB, rate: 9/s, ${keys}}`));
+  const heavy = 1000 * cpuSecondsAt({ workload: 'web', reads: 0.8 }, 'heavy');
+  expect(withKeys(`working_set: 20GB, weight: ${heavy}ms`)).toEqual(
+    withKeys('working_set: 25%, weight: heavy'),
+  );
+});

@@ -83,6 +83,10 @@ async function printVerdict(
   for (const run of runs) {
     for (const problem of await run.refusals()) refusals.add(formatProblem(problem));
   }
+  const first = runs[0]?.run;
+  if (first && 'compare' in first.written)
+    for (const each of (await import('../compare/question.ts')).problemsInQuestion(first))
+      refusals.add(each);
   for (const refusal of refusals) io.stderr.write(`${refusal}\n`);
   if (refusals.size > 0) return false;
   // With --set, the player leaves the questions out.

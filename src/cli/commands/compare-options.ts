@@ -15,6 +15,7 @@ export interface DesignsOptions extends SearchOptions, InputTexts {
   backups?: boolean;
   availability?: string | false;
   save?: string;
+  saveQuestion?: string;
   force?: boolean;
 }
 
@@ -147,6 +148,7 @@ export function addDesignOptions(command: Command): Command {
       'do not estimate availability, which saves time; with --as-written, run no failure',
     )
     .option('--save <folder>', 'write each design as a scenario into this folder')
+    .option('--save-question <file>', 'write these options as a scenario that asks the same')
     .optionsGroup('Options:');
 }
 

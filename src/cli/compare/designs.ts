@@ -20,7 +20,7 @@ import {
   wishesOf,
 } from '../../studies/designs/inputs/inputs.ts';
 import {
-  scenarioLoad,
+  type PosedFile,
   scenarioRegion,
   scenarioSettings,
 } from '../../studies/designs/inputs/scenario-inputs.ts';
@@ -46,13 +46,17 @@ import { renderBills } from './bill.ts';
 import { sortSettings } from './design-settings.ts';
 import { commandOf, readDesignInputs, refuseInputs } from './inputs.ts';
 import {
+  atLoad,
   hasTopology,
   requestOf,
   reviewBeside,
   reviewOwn,
   withDistinctName,
 } from './own-topology.ts';
+import { contextOf, poseOn, withRun } from './posed-file.ts';
+import type { Asking, Naming } from './question.ts';
 import { readReviewDate } from './review-date.ts';
+import { saveQuestion } from './saved-question.ts';
 import { listSubjects, type Subject } from './subjects.ts';
 
 const SAVED_DESIGN = { header: SAVED_HEADER, description: 'a saved design' };
@@ -65,22 +69,35 @@ type Asked = ReturnType<typeof wishesOf> &
 interface Question {
   readonly inputs: Inputs;
   readonly options: DesignsOptions;
+  readonly naming: Naming;
+  /** The name of the file that describes the typical application, if one does. */
+  readonly scenario: string | undefined;
   readonly page: PageOptions;
   readonly io: Io;
 }
 
+/** `typed` is the command line, which a page repeats. */
 export async function designsCommand(
-  files: readonly string[],
-  given: DesignsOptions,
+  asking: Asking,
+  typed: Pick<Asking, 'files' | 'options'>,
   io: Io,
 ): Promise<ExitStatus> {
-  const options = { ...withAvailability(given), ...(files.length > 1 && { asWritten: true }) };
-  const inputs = readDesignInputs(files, options, io);
+  const { files, options: given, naming, scenario } = asking;
+  const isOfSeveral = files.length > 1 && { asWritten: true };
+  const options = { ...withAvailability(given), ...isOfSeveral };
+  const inputs = readDesignInputs({ ...asking, options }, io);
   if (typeof inputs === 'number') return inputs;
   const date = options.html ? readReviewDate(io.env.SOURCE_DATE_EPOCH) : undefined;
   if (typeof date === 'string') return refuse([`pgherd: ${date}`], io);
-  const page = { version: io.version, command: commandOf(files, options), date };
-  const question = { inputs, options, page, io };
+  const command = commandOf(typed.files, { ...withAvailability(typed.options), ...isOfSeveral });
+  const question = {
+    inputs,
+    options,
+    naming,
+    scenario,
+    page: { version: io.version, command, date },
+    io,
+  };
   const [file] = files;
   if (file === undefined) return ofApplication(question);
   return options.asWritten ? ofFiles(files, question) : ofScenario(file, question);
@@ -97,9 +114,9 @@ async function ofApplication(question: Question): Promise<ExitStatus> {
   const { inputs, options, io } = question;
   const { designs } = options;
   const today = applicationToday(inputs, designs);
-  if (!today.ok) return refuseInputs(today, io);
+  if (!today.ok) return refuseInputs(today, question.naming, io);
   const posed = await poseOnServer(inputs, today.value, designs);
-  if (!posed.ok) return refuseInputs(posed, io);
+  if (!posed.ok) return refuseInputs(posed, question.naming, io);
   const { application, derivations, scenario } = posed.value;
   const asked = {
     application,
@@ -110,6 +127,8 @@ async function ofApplication(question: Question): Promise<ExitStatus> {
   const settings = await sortSettings(scenario, options.set ?? [], { designs, ...asked }, io);
   const { ofScenario: set, overrides, refusals } = settings;
   if (refusals.length > 0) return refuse(refusals, io);
+  const unsaved = saveQuestion(inputs, options);
+  if (unsaved) return refuse([`pgherd: ${unsaved}`], io);
   return withSearch(sourceOf(posed.value, set), { ...options, ...QUIET_BASE, set }, io, (search) =>
     answer(search, { overrides, ...asked }, question),
   );
@@ -123,14 +142,23 @@ async function ofScenario(file: string, question: Question): Promise<ExitStatus>
   if (settings.refusals.length > 0) return refuse(settings.refusals, io);
   const set = [...scenarioSettings(inputs), ...settings.ofScenario];
   return withSearch(file, { ...options, ...QUIET_BASE, set }, io, async (search) => {
-    const request = requestOf(search);
-    const load = await scenarioLoad(inputs, request, search.simulator, designs);
-    if (!load.ok) return refuseInputs(load, io);
-    const region = scenarioRegion(inputs, request.run);
-    const wishes = wishesOf(inputs, load.value.today, designs);
-    return answer(search, { region, overrides, ...load.value, ...wishes }, question);
+    const first = contextOf(search, set, question);
+    const posed = await poseOn(first, question);
+    if (!posed.ok) return refuseInputs(posed, question.naming, io);
+    const { apply, ...fitted } = posed.value;
+    const { run, load } = await apply(first);
+    const region = scenarioRegion(inputs, run);
+    const wishes = wishesOf(inputs, fitted.today, designs);
+    return answer(
+      withRun(search, run),
+      { region, overrides, load, ...fitted, ...wishes },
+      question,
+    );
   });
 }
+
+/** Reviews a run, at the peak `load` if that is not its own. */
+type Reviewer = (search: Search, load: number | undefined) => Promise<Reviewed[]>;
 
 /** Reviews each file and variant, and then the named designs for the first file's workload. */
 async function ofFiles(files: readonly string[], question: Question): Promise<ExitStatus> {
@@ -141,32 +169,49 @@ async function ofFiles(files: readonly string[], question: Question): Promise<Ex
   if ('messages' in subjects) return refuse(subjects.messages, io);
 
   const all: Reviewed[] = [];
-  const add = ({ file, variant }: Subject, review: (search: Search) => Promise<Reviewed[]>) => {
+  let posed: PosedFile | undefined;
+  const add = ({ file, variant }: Subject, review: Reviewer) => {
     const chosen = variant === undefined ? { baseOnly: true } : { variant: [variant] };
     const seed = all[0] && { seed: all[0].review.seed };
     return withSearch(file, { ...common, ...chosen, ...seed, warns: false }, io, async (search) => {
+      const context = contextOf(search, common.set, question);
+      const found = posed ? ({ ok: true, value: posed } as const) : await poseOn(context, question);
+      if (!found.ok) return refuseInputs(found, question.naming, io);
+      posed = found.value;
+      const { run, load } = await posed.apply(context);
       const earlier = all.map((each) => each.review);
-      all.push(...(await review(search)).map((each) => withDistinctName(each, earlier)));
+      const reviews = await review(withRun(search, run), load);
+      all.push(...reviews.map((each) => withDistinctName(each, earlier)));
       return EXIT.held;
     });
   };
   for (const subject of subjects) {
-    const status = await add(subject, async (search) => [
-      await reviewOwn(search, subject, inputs, options),
+    const status = await add(subject, async (search, load) => [
+      await reviewOwn(
+        search,
+        { ...subject, period: posed?.grown },
+        inputs,
+        options,
+        await atLoad(search, load),
+      ),
     ]);
     if (status !== EXIT.held) return status;
   }
-  if (options.designs && subjects[0]) {
-    const status = await add(subjects[0], (search) => {
+  if (options.designs?.length && subjects[0]) {
+    const status = await add(subjects[0], (search, load) => {
       const { run } = requestOf(search);
       const wishes = wishesOf(inputs, undefined, options.designs);
-      const asked = { region: scenarioRegion(inputs, run), ...wishes };
+      const asked = { region: scenarioRegion(inputs, run), load, grown: posed?.grown, ...wishes };
       return reviewDesigns(run, search.simulator, studyOptions(search, asked, options));
     });
     if (status !== EXIT.held) return status;
   }
 
-  const comparison = compareReviews(all.map(({ review }) => review));
+  const derivations = posed?.derivations ?? [];
+  const comparison = {
+    ...compareReviews(all.map(({ review }) => review)),
+    ...(derivations.length > 0 && { derivations }),
+  };
   const scenarios = new Map(
     all.flatMap(({ review, run }) => (run ? [[review.name, run.scenario] as const] : [])),
   );
@@ -218,8 +263,7 @@ async function answer(search: Search, asked: Asked, question: Question): Promise
   });
   if (ofFile && !options.estimate) preview(sized);
   const own =
-    ofFile &&
-    withDistinctName(await reviewBeside(ofFile, asked.load, inputs, options), sized.designs);
+    ofFile && withDistinctName(await reviewBeside(ofFile, asked, inputs, options), sized.designs);
   if (own?.run) scenarios.set(own.review.name, own.run.scenario);
   search.end();
 
@@ -228,7 +272,7 @@ async function answer(search: Search, asked: Asked, question: Question): Promise
   const names = built.map(({ name }) => name);
   const failure = folder?.save(names, built.map(savedDesignText));
   const written = folder === null || failure ? [] : names.map((name) => folder.pathOf(name));
-  const json = { ...comparison, written };
+  const json = { ...comparison, scenario: question.scenario ?? comparison.scenario, written };
   const status = await publish({ comparison, scenarios, json, written }, question);
   return failure ? refuse([`pgherd: ${failure}`], io) : status;
 }

@@ -15,25 +15,26 @@ import { commandLine } from '../commands/replay.ts';
 import { type ExitStatus, refuse } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { pageCommand } from '../page-command.ts';
+import type { Asking, Naming } from './question.ts';
 
 const NOT_IN_QUERIES =
   'of a scenario counts its transactions; divide the queries by the statements in a transaction, ' +
   'and give a rate such as 200/s';
 
 /** Returns the inputs of a comparison, or refuses them and returns the exit status. */
-export function readDesignInputs(
-  files: readonly string[],
-  options: DesignsOptions,
-  io: Io,
-): Inputs | ExitStatus {
+export function readDesignInputs({ files, options, naming }: Asking, io: Io): Inputs | ExitStatus {
   const queries = RATES.find((key) => files.length > 0 && countsQueries(options[key]));
-  if (queries) return refuseInputs({ ok: false, problems: { [queries]: NOT_IN_QUERIES } }, io);
-  const inputs = readInputs(options, flagOf);
-  if (!inputs.ok) return refuseInputs(inputs, io);
+  if (queries)
+    return refuseInputs({ ok: false, problems: { [queries]: NOT_IN_QUERIES } }, naming, io);
+  const inputs = readInputs(options, naming.nameOf, files.length > 0);
+  if (!inputs.ok) return refuseInputs(inputs, naming, io);
   const unused = ownHardwareProblem(options.designs ?? [], inputs.value);
-  if (unused) return refuseInputs({ ok: false, problems: unused }, io);
-  const count = serverCountProblem(options.designs, inputs.value);
-  if (count) return refuseInputs({ ok: false, problems: count }, io);
+  if (unused) return refuseInputs({ ok: false, problems: unused }, naming, io);
+  const count = serverCountProblem(
+    options.designs?.length ? options.designs : undefined,
+    inputs.value,
+  );
+  if (count) return refuseInputs({ ok: false, problems: count }, naming, io);
   for (const note of inputs.value.adjustments ?? []) io.stderr.write(`note: ${note}\n`);
   return inputs.value;
 }
@@ -48,8 +49,12 @@ function serverCountProblem(names: readonly string[] | undefined, { replicas, wo
   return null;
 }
 
-export function refuseInputs({ problems }: Checked<unknown> & { ok: false }, io: Io): ExitStatus {
-  const lines = Object.entries(problems).map(([key, why]) => `pgherd: ${flagOf(key)} ${why}`);
+export function refuseInputs(
+  { problems }: Checked<unknown> & { ok: false },
+  naming: Naming,
+  io: Io,
+): ExitStatus {
+  const lines = Object.entries(problems).map(([key, why]) => naming.refusalOf(key, why));
   return refuse(lines, io);
 }
 

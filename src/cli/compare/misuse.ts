@@ -9,7 +9,15 @@ import { commandLine } from '../commands/replay.ts';
 import { designsAmong } from '../hints/designs.ts';
 import type { Io } from '../io.ts';
 
-const OWN_OPTIONS = [...INPUTS, 'estimate', 'backups', 'slo', 'availability', 'save'] as const;
+const OWN_OPTIONS = [
+  ...INPUTS,
+  'estimate',
+  'backups',
+  'slo',
+  'availability',
+  'save',
+  'saveQuestion',
+] as const;
 const SHARED_OPTIONS = [
   'designs',
   'set',
@@ -24,6 +32,8 @@ const SHARED_OPTIONS = [
 ];
 /** The options that state a requirement or a tariff, and so apply to a file as it is written. */
 const OF_FILES = ['asWritten', 'variant', 'slo', 'availability', 'survive', 'rto', 'rpo', 'commit'];
+/** The options that describe today's load and its growth, which apply to every file alike. */
+const OF_THE_LOAD = ['load', 'server', 'service', 'cpu', 'iops', 'connections', 'growth', 'period'];
 /** The options that choose the parts of the designs which stand beside such a file. */
 const OF_DESIGNS = [
   ...['region', 'instance', 'utilization', 'replicas', 'workers'],
@@ -74,10 +84,16 @@ export function asksForDesigns(options: DesignsOptions): boolean {
 }
 
 /** Returns what is wrong with the combination of files and options of `compare`, or null. */
-export function misuseOf(files: readonly string[], options: DesignsOptions): string | null {
+export function misuseOf(
+  files: readonly string[],
+  options: DesignsOptions,
+  nameOf = flagOf,
+): string | null {
   if (!asksForDesigns(options))
     return files.length > 0 ? null : `compare needs scenario files or a load: \`${EXAMPLE}\``;
-  if (options.asWritten || files.length > 1) return misuseAsWritten(files, options);
+  if (options.saveQuestion !== undefined && files.length > 0)
+    return `--save-question writes the options as a file; add a \`compare\` section to ${files[0]}`;
+  if (options.asWritten || files.length > 1) return misuseAsWritten(files, options, nameOf);
   if (options.variant)
     return '--variant needs --as-written; `pgherd run --seeds 5` also compares variants';
   if (options.estimate && options.save !== undefined)
@@ -91,17 +107,31 @@ export function misuseOf(files: readonly string[], options: DesignsOptions): str
   return `${flagOf(described)} describes the typical application; ${files[0]} has its own workload`;
 }
 
-function misuseAsWritten(files: readonly string[], options: DesignsOptions): string | null {
+function misuseAsWritten(
+  files: readonly string[],
+  options: DesignsOptions,
+  nameOf: typeof flagOf,
+): string | null {
   if (files.length === 0)
     return '--as-written needs scenario files: `pgherd compare today.yaml new.yaml --as-written`';
   const twice = files.find((file, i) => files.indexOf(file) !== i);
   if (twice !== undefined) return `${twice} is named twice; name each file once`;
-  const known = [...SHARED_OPTIONS, ...OF_FILES, ...(options.designs ? OF_DESIGNS : [])];
+  const known = [
+    ...SHARED_OPTIONS,
+    ...OF_FILES,
+    ...OF_THE_LOAD,
+    ...(options.designs ? OF_DESIGNS : []),
+  ];
   const other = Object.keys(options).find((key) => isGivenIn(options)(key) && !known.includes(key));
   if (other === undefined) return null;
-  const flag = flagOf(other === 'backups' ? 'no-backups' : other);
+  const flag =
+    other === 'backups'
+      ? '--no-backups'
+      : INPUTS.some((key) => key === other)
+        ? nameOf(other)
+        : flagOf(other);
   if (OF_DESIGNS.includes(other))
-    return `${flag} changes only designs; add --designs, or change the files with --set`;
+    return `${flag} changes only designs; add ${nameOf('designs')}, or change the files with --set`;
   const remedy = INPUTS.some((key) => key === other) ? 'state it in the files' : 'leave it out';
   const review = options.asWritten ? 'with --as-written' : 'in a review of several files';
   return `${flag} does not work ${review}; ${remedy}`;

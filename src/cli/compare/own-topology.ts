@@ -6,8 +6,9 @@ import type { Run } from '../../scenario/variants.ts';
 import { withArrivals } from '../../studies/baseline/arrivals.ts';
 import { baselineOf } from '../../studies/baseline/baseline.ts';
 import type { Inputs } from '../../studies/designs/inputs/inputs.ts';
+import type { DesignOptions } from '../../studies/designs/options.ts';
 import { reviewFile } from '../../studies/designs/written/file.ts';
-import type { Reviewed } from '../../studies/review/as-written.ts';
+import type { Reviewed, WrittenOptions } from '../../studies/review/as-written.ts';
 import { CannotStudy, problemsText, type SimulationRequest } from '../../studies/simulator.ts';
 import type { DesignsOptions } from '../commands/compare-options.ts';
 import type { Search } from '../search.ts';
@@ -26,10 +27,17 @@ export function requestOf({ requests: [request] }: Search): SimulationRequest {
   return request;
 }
 
+/** Returns the run of a search, at a peak of `load` if that is given. Throws `CannotStudy`. */
+export async function atLoad(search: Search, load: number | undefined): Promise<Run> {
+  const [{ run, seed }, { simulator }] = [requestOf(search), search];
+  if (load === undefined) return run;
+  return (await withArrivals(await baselineOf(run, simulator, { seed }), simulator, load)).run;
+}
+
 /** Throws `CannotStudy`. */
 export function reviewOwn(
   search: Search,
-  { name, variant }: Omit<Subject, 'file'>,
+  { name, variant, period }: Omit<Subject, 'file'> & Pick<WrittenOptions, 'period'>,
   inputs: Inputs,
   { availability, estimate }: DesignsOptions,
   run = requestOf(search).run,
@@ -37,6 +45,7 @@ export function reviewOwn(
   return reviewFile(run, search.simulator, {
     depth: estimate ? 'screen' : 'confirm',
     name,
+    period,
     kind: variant === undefined ? 'file' : 'variant',
     seed: requestOf(search).seed,
     utilization: inputs.utilization,
@@ -51,16 +60,20 @@ export function reviewOwn(
  */
 export async function reviewBeside(
   search: Search,
-  load: number | undefined,
+  { load, grown }: Pick<DesignOptions, 'load' | 'grown'>,
   inputs: Inputs,
   options: DesignsOptions,
 ): Promise<Reviewed> {
-  const [{ run, seed }, { simulator }] = [requestOf(search), search];
+  const { run, seed } = requestOf(search);
   const { name } = run.scenario;
   try {
-    const baseline = load === undefined ? null : await baselineOf(run, simulator, { seed });
-    const loaded = baseline ? (await withArrivals(baseline, simulator, load)).run : run;
-    return await reviewOwn(search, { name }, inputs, options, loaded);
+    return await reviewOwn(
+      search,
+      { name, period: grown },
+      inputs,
+      options,
+      await atLoad(search, load),
+    );
   } catch (thrown) {
     const named = { name, kind: 'file', summary: run.title, seed } as const;
     const nothing = { checks: [], warningDetails: [], assumed: [], requiredSurvival: null };

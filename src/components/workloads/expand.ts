@@ -2,19 +2,21 @@
 
 import { MIB } from '../../hardware/sizes.ts';
 import { significant } from '../../kernel/format.ts';
+import { toSeconds } from '../../kernel/time.ts';
 import type { Expansion } from '../../scenario/expand/expansion.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { CurveFile } from '../../scenario/schema/load.ts';
+import { writeRate } from '../../scenario/units.ts';
 import { OFFERS } from '../endpoints.ts';
 import { parseDesign } from '../wiring/catalog.ts';
 import { isInService } from '../wiring/connection-limit.ts';
 import { CLIENT_TIMEOUTS } from '../wiring/wiring.ts';
-import { WORKLOADS } from './catalog.ts';
+import { leastCpuSeconds, WORKLOADS } from './catalog.ts';
 import { roundTripsOf } from './distance.ts';
 import { BUILT_IN_KEYS, type Group, type Groups, readGroups } from './groups.ts';
 import { FEWEST_SESSIONS, MOST_SESSIONS, sessionsOf } from './sessions.ts';
 import { assume, supply } from './supplied.ts';
-import { ownersOf, runOf, workloadValues } from './values.ts';
+import { distributionOf, ownersOf, runOf, workloadValues } from './values.ts';
 import { cpuSecondsAt, type Mix } from './weight.ts';
 
 const COVERED_BYTES = 50 * MIB;
@@ -30,13 +32,17 @@ const RESERVED_CONNECTIONS = 10;
 const FEWEST_SCORED_READS = 0.1;
 const MAX_CONNECTIONS = ['postgresql', 'max_connections'];
 
-export function expandWorkloads(expansion: Expansion): void {
+/** Without `hasDriver`, the timeouts and the hosts are left to a design. */
+export function expandWorkloads(expansion: Expansion, hasDriver = true): void {
   const found = readGroups(expansion);
   if (found === null) return;
   const { groups, workload, dataBytes, workingSet } = found;
   const kind = WORKLOADS[workload];
   const mix = mixOf(found);
   const names = new Set<string>();
+  const [first] = groups;
+  const isQuestion = 'compare' in expansion.value && !('design' in expansion.value);
+  if (first && isQuestion) supply(expansion, first, ['servers'], { pg1: {} });
   const limit = writtenConnections(expansion);
   const isManaged = runsInService(expansion);
   // A service's limit is known only once its machine is resolved.
@@ -47,9 +53,12 @@ export function expandWorkloads(expansion: Expansion): void {
     const reads = group.reads ?? kind.reads;
     const run = isReports ? addReport(expansion, found, group) : runOf(kind, reads);
     if (!isReports) for (const name of Object.keys(run)) names.add(name);
+    if (typeof group.rate === 'number')
+      supply(expansion, group, [...group.path, 'rate'], writeRate(group.rate), 'load');
     supply(expansion, group, [...group.path, 'run'], run);
     supply(expansion, group, [...group.path, 'count'], counts.get(group), 'client-count');
-    supplyDriver(expansion, group);
+    supply(expansion, group, [...group.path, 'protocol'], 'extended', 'protocol');
+    if (hasDriver) supplyDriver(expansion, group);
   }
   const main = groups.find(({ builtin }) => builtin === workload);
   if (main === undefined) throw new Error('a group has named the workload');
@@ -58,11 +67,19 @@ export function expandWorkloads(expansion: Expansion): void {
   for (const [section, entries] of Object.entries(maps))
     for (const [name, value] of Object.entries(entries))
       supply(expansion, main, ['workload', section, name], value);
+  if (isSharded(expansion))
+    supply(expansion, main, ['workload', 'distribute'], distributionOf({ workload, dataBytes }));
   if (!isManaged) raiseLimit(expansion, main, sum([...counts.values()]), limit);
   for (const { path } of groups)
     for (const key of BUILT_IN_KEYS) expansion.set([...path, key], undefined);
   recordDefaults(expansion, found, main);
   expansion.options.onBuiltIn?.(workload);
+}
+
+/** Whether the file divides its tables among servers, and does not say by which column. */
+function isSharded(expansion: Expansion): boolean {
+  const isByRow = 'shards' in expansion.value && expansion.get(['shards', 'by']) !== 'table';
+  return 'citus' in expansion.value || (isByRow && expansion.get(['shards', 'key']) === undefined);
 }
 
 /** Whether the servers will run in a managed service, once a `design` has replaced them. */
@@ -84,12 +101,11 @@ function raiseLimit(expansion: Expansion, main: Group, sessions: number, limit: 
   expansion.warning('assumed-value', MAX_CONNECTIONS, why, { what: MAX_CONNECTIONS.join('.') });
 }
 
-/** Supplies the protocol, the timeouts and the hosts, unless the group states them. */
+/** Supplies the timeouts and the hosts, unless the group states them. */
 function supplyDriver(expansion: Expansion, group: Group): void {
   const at = (...keys: string[]): Path => [...group.path, ...keys];
   const isStated = (key: string): boolean =>
     (expansion.get(at(key)) ?? expansion.get(at('connect', key))) !== undefined;
-  supply(expansion, group, at('protocol'), 'extended', 'protocol');
   for (const [key, value] of Object.entries(CLIENT_TIMEOUTS)) {
     // A limit on the whole login would end it before the second host of a list is tried.
     const used = key === 'login_timeout' ? 'connect_timeout' : key;
@@ -118,6 +134,10 @@ function mixOf({ groups, workload, weight = 'typical' }: Groups): Mix {
   const ofReads = sum(own.map((group) => loadOf(group) * (group.reads ?? kind.reads)));
   const total = sum(own.map(loadOf));
   const share = total > 0 ? significant(ofReads / total, 12) : kind.reads;
+  if (typeof weight === 'number') {
+    const cpuSeconds = Math.max(toSeconds(weight), leastCpuSeconds({ workload, reads: share }));
+    return { workload, reads: share, cpuSeconds };
+  }
   const isScored = kind.score?.isForReads && share > 0;
   const reads = isScored ? Math.max(FEWEST_SCORED_READS, share) : share;
   return { workload, reads, cpuSeconds: cpuSecondsAt({ workload, reads }, weight) };

@@ -5,7 +5,7 @@ import type { Path } from '../../scenario/problem.ts';
 import { findingsOf } from '../../scenario/schema/issues.ts';
 import { countOrCurve, rateOrCurve } from '../../scenario/schema/load.ts';
 import { builtInKeys } from '../../scenario/schema/workload.ts';
-import type { WorkloadName } from './catalog.ts';
+import { WORKLOADS, type WorkloadName } from './catalog.ts';
 import type { Weight } from './workload.ts';
 
 const CLIENTS = ['workload', 'clients'];
@@ -28,7 +28,8 @@ export interface Groups {
   readonly workload: WorkloadName;
   readonly dataBytes: number;
   readonly workingSet: number | undefined;
-  readonly weight: Weight | undefined;
+  /** A name, or nanoseconds. */
+  readonly weight: Weight | number | undefined;
 }
 
 /** Returns null if no group names a built-in workload, or if a problem has been reported. */
@@ -54,12 +55,17 @@ export function readGroups(expansion: Expansion): Groups | null {
     expansion.problem(['workload', key], why, { atKey: true });
   }
   const dataBytes = shared(expansion, groups, 'data');
-  const workingSet = shared(expansion, groups, 'working_set');
+  const part = shared(expansion, groups, 'working_set');
   const weight = shared(expansion, groups, 'weight');
   if (dataBytes === undefined)
     expansion.problem(main.path, 'needs the size of its data, such as `data: 100GB`');
   if (dataBytes === undefined || expansion.problems.length > 0) return null;
-  return { groups, workload, dataBytes, workingSet, weight };
+  const workingSet = part && ('share' in part ? part.share : part.bytes / dataBytes);
+  if (workingSet === undefined || workingSet <= 1)
+    return { groups, workload, dataBytes, workingSet, weight };
+  const { path } = groups.find((each) => each.working_set) ?? main;
+  expansion.problem([...path, 'working_set'], 'must not be more than `data`');
+  return null;
 }
 
 function readGroup(expansion: Expansion, name: string): Group | null {
@@ -81,8 +87,14 @@ function readGroup(expansion: Expansion, name: string): Group | null {
   refuse('run', '`builtin` chooses the transactions; remove one of the two');
   if (parsed.data.builtin === 'reports') refuse('reads', 'reports only read; remove this key');
   else refuse('covers', 'applies only to `builtin: reports`; the size of the tables is `data`');
-  if (!['rate', 'count', 'every', 'at'].some((key) => key in given))
-    expansion.problem(path, 'needs a load, such as `rate: 100/s`');
+  const { builtin } = parsed.data;
+  if (['rate', 'count', 'every', 'at'].some((key) => key in given))
+    return { name, path, ...parsed.data };
+  // A comparison starts its fit from the usual load.
+  if (builtin && builtin !== 'reports' && expansion.get(['compare', 'cpu']) !== undefined)
+    return { name, path, ...parsed.data, rate: WORKLOADS[builtin].load };
+  const ofCpu = builtin === 'reports' ? '' : ', or the CPU that you measure as `compare.cpu`';
+  expansion.problem(path, `needs a load, such as \`rate: 100/s\`${ofCpu}`);
   return { name, path, ...parsed.data };
 }
 
@@ -96,6 +108,7 @@ function shared<Key extends 'data' | 'working_set' | 'weight'>(
   if (first === undefined) return undefined;
   const why = `differs from that of ${first.name}, but all groups share it; give it only once`;
   for (const each of others)
-    if (each[key] !== first[key]) expansion.problem([...each.path, key], why);
+    if (JSON.stringify(each[key]) !== JSON.stringify(first[key]))
+      expansion.problem([...each.path, key], why);
   return first[key];
 }

@@ -44,6 +44,13 @@ export function workloadValues(sized: Sized, names: readonly string[]): Workload
   };
 }
 
+/** Returns the value of `workload.distribute` for a sharded topology. */
+export function distributionOf(
+  sized: Pick<Sized, 'workload' | 'dataBytes'>,
+): Record<string, string> {
+  return { ...kindOf(sized).distribution, ...archiveOf(sized.dataBytes).distribution };
+}
+
 /** Returns the `run` of a client group, in which the share `reads` of transactions only read. */
 export function runOf(kind: WorkloadKind, reads: number): Record<string, number> {
   return { ...weights(kind.readScripts, reads), ...weights(kind.writeScripts, 1 - reads) };

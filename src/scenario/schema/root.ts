@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { ComponentSections, FaultSchemas, StorageSchema } from '../catalog-types.ts';
 import { conclusion, figures } from './answer.ts';
 import { assumptions } from './assumptions.ts';
+import { compareSection } from './compare.ts';
 import { exercise } from './exercises.ts';
 import { faultsWith, huntWith } from './faults.ts';
 import {
@@ -248,6 +249,10 @@ const checks = ({ faults, services }: CatalogSchemas) => ({
     sizeSection(services),
     'the choices among which `pgherd size` searches; without it, they are derived from the ' +
       'scenario',
+  ),
+  compare: optional(
+    compareSection,
+    'the question that `pgherd compare` asks, with the names and values of its options',
   ),
   base: optional(base, 'the name and title of the scenario as written, beside its variants'),
   variants: optional(

@@ -429,12 +429,20 @@ export const builtInKeys = {
     'with `builtin`: the size of the tables and indexes, which one of the groups must give',
   ),
   working_set: optional(
-    fraction.refine((share) => share > 0, 'must be more than 0%'),
-    'with `builtin`: the share of the data that the transactions of all groups use, while ' +
-      'reports use all of it; default 5%',
+    z.union(
+      [
+        fraction.refine((share) => share > 0).transform((share) => ({ share })),
+        size.refine((bytes) => bytes >= MIB).transform((bytes) => ({ bytes })),
+      ],
+      { error: 'must be a share above 0% or a size of at least 1MB, such as 10% or 20GB' },
+    ),
+    'with `builtin`: the part of the data that the transactions of all groups use, as a share or ' +
+      'a size, while reports use all of it; default 5%',
   ),
   weight: optional(
-    word('light', 'typical', 'heavy'),
+    z.union([word('light', 'typical', 'heavy'), duration.refine((time) => time > 0)], {
+      error: 'must be light, typical, heavy, or a time such as 8ms',
+    }),
     'with `builtin`: the [CPU time of a transaction](request-weights.md) in all groups; default ' +
       'typical',
   ),

@@ -106,6 +106,11 @@ export function peaksOf(scenario: Scenario): Phase[] {
     .sort((a, b) => nominalRate(scenario, b) - nominalRate(scenario, a) || a.at - b.at);
 }
 
+/** Returns the approximate transactions per second at the highest peak, without jobs. */
+export function peakRateOf(scenario: Scenario): number {
+  return nominalRate(scenario, peaksOf(scenario)[0]!);
+}
+
 /** Returns a phase's approximate transactions per second, without jobs. */
 export function nominalRate(scenario: Scenario, { levels }: Pick<Phase, 'levels'>): number {
   return groupsOf(scenario).reduce((sum, group) => {

@@ -2,15 +2,19 @@
 
 import type { Values } from '../../components/wiring/values.ts';
 import { kindOf, type WorkloadName } from '../../components/workloads/catalog.ts';
-import { archiveOf } from '../../components/workloads/large-tables.ts';
+import { expandWorkloads } from '../../components/workloads/expand.ts';
 import { sessionsOf } from '../../components/workloads/sessions.ts';
-import { ACTIVE_SHARE, runOf, workloadValues } from '../../components/workloads/values.ts';
+import { ACTIVE_SHARE } from '../../components/workloads/values.ts';
 import { cpuSecondsOf } from '../../components/workloads/weight.ts';
 import { GIB, MIB } from '../../hardware/sizes.ts';
+import { SECOND } from '../../kernel/time.ts';
 import type { AssumptionCode } from '../../scenario/assumptions/catalog.ts';
 import { entryFor } from '../../scenario/assumptions/stored.ts';
+import { readObject } from '../../scenario/document/object.ts';
+import { Expansion } from '../../scenario/expand/expansion.ts';
 import { writeSize } from '../../scenario/units.ts';
 import { rateText } from '../baseline/load.ts';
+import { CannotStudy } from '../simulator.ts';
 
 export type Commitment = '1y' | '3y';
 
@@ -52,11 +56,6 @@ const MOST_CORES = 4096;
 const MEMORY_FACTOR = 1.4;
 /** The most GiB of that server, since filling its caches takes time. Its drive serves the rest. */
 const MOST_MEMORY = { perCore: 16, inAll: 1024 };
-/** Returns the value of `workload.distribute` in a sharded design. */
-export function distributionOf(application: Application): Record<string, string> {
-  return { ...kindOf(application).distribution, ...archiveOf(application.dataBytes).distribution };
-}
-
 const RATE = 'workload.clients.app.rate';
 
 /** The fields of an application, and the two values that a question derives it from. */
@@ -90,11 +89,21 @@ export function applicationScenario(
   const { load, reads, dataBytes, region, workingSet = ACTIVE_SHARE, commitment } = application;
   const kind = kindOf(application);
   const count = sessionsOf(application);
-  const run = runOf(kind, reads);
   const cores = Math.max(2, Math.ceil((load * cpuSecondsOf(application)) / STARTING_CPU));
   const inUse = Math.max(2, Math.ceil((MEMORY_FACTOR * workingSet * dataBytes) / GIB));
   const memory = Math.min(inUse, MOST_MEMORY.perCore * cores, MOST_MEMORY.inAll) * GIB;
-  const values = {
+  const app = {
+    zone: 'a',
+    count,
+    rate: rateText(load),
+    protocol: 'extended',
+    builtin: application.workload ?? 'shop',
+    data: writeSize(Math.round(dataBytes)),
+    reads,
+    working_set: workingSet,
+    weight: `${Math.round(cpuSecondsOf(application) * SECOND)}ns`,
+  };
+  const { assumptions: _, ...values } = withBuiltIns({
     name: 'typical-application',
     ...(commitment && { commitment }),
     network: { zones: { a: region } },
@@ -111,11 +120,8 @@ export function applicationScenario(
     },
     size: { growth_days: 0 },
     servers: { pg1: {} },
-    workload: {
-      ...workloadValues(application, Object.keys(run)),
-      clients: { app: { zone: 'a', count, rate: rateText(load), protocol: 'extended', run } },
-    },
-  };
+    workload: { clients: { app } },
+  });
   const active = ['working-set', `workload.variables.${kind.activeVariable}`] as const;
   const assumptions = [
     ...defaults.map((field) => DEFAULTS[field]),
@@ -123,4 +129,14 @@ export function applicationScenario(
     application.workingSet === undefined ? active : null,
   ].flatMap((each) => (each ? entryFor(values, each[0], each[1], 'default') : []));
   return { ...values, assumptions };
+}
+
+/** Expands `builtin` as in any file, and returns values that the caller may change. */
+function withBuiltIns(values: Values): Values {
+  const read = readObject(values, 'typical-application');
+  if (!read.ok) throw new CannotStudy(read.problems);
+  const expansion = new Expansion(read.document, {});
+  expandWorkloads(expansion, false);
+  if (expansion.problems.length > 0) throw new CannotStudy(expansion.problems);
+  return structuredClone(expansion.value);
 }

@@ -1,6 +1,8 @@
 /** The growth of an application's data and load, as a user states it. */
+
 import { pow } from '../../kernel/arithmetic.ts';
 import { counted, significant } from '../../kernel/format.ts';
+import type { Period } from '../review/period.ts';
 
 export const YEAR_DAYS = 365;
 export const PERIOD_DAYS: Readonly<Record<string, number>> = {
@@ -30,6 +32,19 @@ export function grownBytes(growth: Growth, days: number, bytes: number): number 
     ? bytes + (added.bytes * days) / added.days
     : bytes * loadFactor(growth, days);
   return Math.round(grown);
+}
+
+/** `endBytes` is the data at the end; null for today's data, which grows by its own inserts. */
+export function periodOfGrowth(growth: Growth, days: number, endBytes: number | null): Period {
+  return {
+    days,
+    scaleOn(day) {
+      const load = loadFactor(growth, day) / loadFactor(growth, days);
+      if (endBytes === null) return { load, data: 1 };
+      if (!growth.added) return { load, data: load };
+      return { load, data: 1 + ((day - days) * growth.added.bytes) / growth.added.days / endBytes };
+    },
+  };
 }
 
 /** Writes a period in years, months or days, whichever is first to be whole. */

@@ -5,6 +5,7 @@ import type { Scenario } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { HardwareEstimate } from '../choose/choice.ts';
 import type { OnStep } from '../progress.ts';
+import type { Period } from '../review/period.ts';
 import type { Application } from './application.ts';
 import type { Growth } from './growth.ts';
 import type { Quote } from './machine.ts';
@@ -49,6 +50,8 @@ export interface Wishes {
   /** The growth that the load includes, and its days, for which one's own hardware is bought. */
   readonly growth?: Growth | undefined;
   readonly period?: number | undefined;
+  /** Replaces those two for a scenario whose data has grown too. */
+  readonly grown?: Period | undefined;
 }
 
 export interface DesignOptions extends Wishes {

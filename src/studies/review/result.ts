@@ -43,6 +43,8 @@ export interface WrittenComparison extends Assumed, Warned {
   readonly isAsWritten: true;
   /** The files with their variants, and then the named designs. The first is the reference. */
   readonly designs: readonly ReviewedTopology[];
+  /** Sentences that state how the load was fitted and has grown; absent if it is as written. */
+  readonly derivations?: readonly string[];
 }
 
 export interface ReviewedTopology extends Assumed, Matched {

@@ -25,6 +25,7 @@ export function writtenBlocks(
       ...paragraphs(writtenHeadline(comparison), style),
       ...paragraphs(matchSentences(comparison), style).map(style.doubtful),
     ],
+    paragraphs(comparison.derivations ?? [], style),
     built.length > 1 ? fitted(sideBySideRows(built), style) : [],
     ...detailBlocks(built, style, isFull),
     assumptionLines(assumptionRows(comparison.assumed), style, isFull),

@@ -2,6 +2,7 @@
 
 import { mapAt, type Values } from '../../../components/wiring/values.ts';
 import { sessionsOf } from '../../../components/workloads/sessions.ts';
+import { distributionOf } from '../../../components/workloads/values.ts';
 import { cpuSecondsOf } from '../../../components/workloads/weight.ts';
 import { toSeconds } from '../../../kernel/time.ts';
 import { isMap } from '../../../scenario/expand/expansion.ts';
@@ -18,7 +19,7 @@ import { topologyFrom } from '../../estimate/topology.ts';
 import type { Simulator } from '../../simulator.ts';
 import { changesTo, copyOf } from '../../values.ts';
 import type { Application } from '../application.ts';
-import { applicationScenario, distributionOf } from '../application.ts';
+import { applicationScenario } from '../application.ts';
 import { DEFAULT_APPLICATION } from '../question.ts';
 import { applicationDemand } from '../workloads/demand.ts';
 import type { Basis, BasisOptions, Demands } from './basis.ts';

@@ -1,5 +1,6 @@
 /** The basis of a comparison on a workload that has to be profiled first. */
 
+import { distributionOf } from '../../../components/workloads/values.ts';
 import { spansDay } from '../../../scenario/offered-load.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { withArrivals } from '../../baseline/arrivals.ts';
@@ -19,7 +20,6 @@ import { measureBaseline } from '../../review/screen.ts';
 import { expectedTps } from '../../shortcuts/window.ts';
 import { problemsText, type Simulator } from '../../simulator.ts';
 import { copyOf } from '../../values.ts';
-import { distributionOf } from '../application.ts';
 import type { Basis, BasisOptions, Demands } from './basis.ts';
 import { impliedFor, LATENCY_FACTOR, requirementsIn, withoutSql, workingSetOf } from './basis.ts';
 

@@ -6,7 +6,7 @@ import { significant } from '../../../kernel/format.ts';
 import { isPoorMatch } from '../../../measure/match.ts';
 import { assumedFields } from '../../../run/assumptions.ts';
 import { matchField } from '../../../run/match-warnings.ts';
-import { valueOfKey } from '../../../scenario/assumptions/stored.ts';
+import { assumptionsIn, valueOfKey } from '../../../scenario/assumptions/stored.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { USAGE } from '../../choose/candidate.ts';
 import type { HardwareEstimate } from '../../choose/choice.ts';
@@ -31,6 +31,7 @@ import { scenarioCloud } from '../cloud.ts';
 import { findFasterRestore, findShorterTimes } from '../guesses/recovery-times.ts';
 import { listGuesses } from '../guesses/todays-server.ts';
 import { listWeights } from '../guesses/weights.ts';
+import { builtInGroupsOf } from '../inputs/built-in-file.ts';
 import { isOwnDesign } from '../machine.ts';
 import type { DesignOptions } from '../options.ts';
 import { listDesigns, sitesIn } from '../own-designs.ts';
@@ -93,6 +94,7 @@ export async function examineDesigns(
   // Every design has its sites as zones, whatever they are in the file.
   const isOfSite = valueOfKey(run.values, 'drill.survive.loss') === 'site';
   const moved = await deriveOrThrow(simulator, run, {
+    ...withoutAssumedDriver(run),
     ...(region && movedTo(run, region)),
     ...(isOfSite && { 'drill.survive.loss': 'zone' }),
   });
@@ -262,6 +264,20 @@ function hardwareOf({ designs, assumed, match }: DesignComparison): HardwareEsti
     };
   });
   return { options, ...(assumed && { assumed }), ...(match !== undefined && { match }) };
+}
+
+/** Each design gives its clients their timeouts, so those that `builtin` has supplied go. */
+function withoutAssumedDriver(run: Run): Changes {
+  if (builtInGroupsOf(run).length === 0) return {};
+  const { values, scenario } = run;
+  const keys = assumptionsIn(values).flatMap(({ code, key }) =>
+    code === 'client-timeouts' ? key : [],
+  );
+  const zones = [...scenario.workload.clients.values()].flatMap(({ name, zone }) => {
+    const path = `workload.clients.${name}`;
+    return keys.some((key) => key.startsWith(`${path}.`)) ? [[`${path}.zone`, zone]] : [];
+  });
+  return Object.fromEntries([...keys.map((key) => [key, null]), ...zones]);
 }
 
 /** Moves the zones of the primary's region to another. */

@@ -69,8 +69,15 @@ const OF_OWN_HARDWARE = ['machine', 'sites', 'distance'] as const;
 
 const wrong = (input: Input, why: string) => ({ ok: false, problems: { [input]: why } }) as const;
 
-/** `nameOf` gives the flag or the label by which a message names another input. */
-export function readInputs(texts: InputTexts, nameOf: (input: Input) => string): Checked<Inputs> {
+/**
+ * `nameOf` gives the flag or the label by which a message names another input. With
+ * `hasOwnServers`, the measured figures may be those of a file's servers.
+ */
+export function readInputs(
+  texts: InputTexts,
+  nameOf: (input: Input) => string,
+  hasOwnServers = false,
+): Checked<Inputs> {
   const all = INPUTS.flatMap((key): [Input, Read<unknown>][] => {
     const text = texts[key]?.trim();
     return text ? [[key, READERS[key](text)]] : [];
@@ -85,7 +92,7 @@ export function readInputs(texts: InputTexts, nameOf: (input: Input) => string):
       `gives no load by itself; add ${nameOf('cpu')}, such as 40%, or ${nameOf('load')}`,
     );
   const figure = (['cpu', 'iops'] as const).find(has);
-  if (figure && !has('server'))
+  if (figure && !has('server') && !hasOwnServers)
     return wrong(
       figure,
       `describes today's server; add ${nameOf('server')}, such as db.r6g.xlarge`,
@@ -360,7 +367,7 @@ function defaultsOf(inputs: Inputs): Defaulted[] {
   return (Object.keys(isMissing) as Defaulted[]).filter((key) => isMissing[key]);
 }
 
-function growthNote(
+export function growthNote(
   { compound }: Growth,
   days: number,
   from: Application,

@@ -2,18 +2,20 @@
 
 import { wiringOf } from '../../../components/wiring/apply.ts';
 import { cloudOf, nearestRegion, openRegions } from '../../../hardware/presets/clouds.ts';
-import { formatNumber, significant } from '../../../kernel/format.ts';
+import { formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { withArrivals } from '../../baseline/arrivals.ts';
 import { baselineOf } from '../../baseline/baseline.ts';
+import type { Period } from '../../review/period.ts';
 import { expectedTps } from '../../shortcuts/window.ts';
-import type { SimulationRequest, Simulator } from '../../simulator.ts';
+import type { Changes, Simulator } from '../../simulator.ts';
 import { copyOf } from '../../values.ts';
 import { measuredBasis } from '../basis/measured.ts';
-import { loadFactor, periodText, YEAR_DAYS } from '../growth.ts';
-import type { FittedServer } from '../options.ts';
+import { loadFactor, periodOfGrowth, periodText, YEAR_DAYS } from '../growth.ts';
+import type { FittedServer, TodaysServer } from '../options.ts';
 import { type Input, LOADS } from '../question.ts';
 import { deriveForScenario } from '../today/derivation.ts';
+import { builtInGroupsOf, poseBuiltIn } from './built-in-file.ts';
 import {
   type Checked,
   checkedDerivation,
@@ -23,6 +25,7 @@ import {
   survivalKeys,
   todaysServerOf,
 } from './inputs.ts';
+import { describeMisfit, fitToCpu } from './measured-cpu.ts';
 
 /** The inputs that only the typical application has. */
 export const OF_THE_APPLICATION: readonly Input[] = [
@@ -54,7 +57,25 @@ export function scenarioRegion(inputs: Inputs, run: Run): string | undefined {
     : nearestRegion(region, openRegions(cloud));
 }
 
-export interface ScenarioLoad {
+/** One run of a file. */
+export interface FileContext {
+  readonly run: Run;
+  readonly seed: number;
+  readonly simulator: Simulator;
+  readonly designs?: readonly string[] | undefined;
+  /** Loads the same run with changes to the file's own keys. Throws `CannotStudy`. */
+  reload(changes: Changes): Promise<Run>;
+}
+
+/** What the inputs make of the first file, at the end of its growth. */
+export interface PosedFile extends Omit<ScenarioLoad, 'load'> {
+  /** Absent if nothing grows. */
+  readonly grown?: Period | undefined;
+  /** Changes a file alike. `load` is its peak if `run` lacks that. Throws `CannotStudy`. */
+  apply(file: FileContext): Promise<{ readonly run: Run; readonly load?: number | undefined }>;
+}
+
+interface ScenarioLoad {
   readonly today?: FittedServer;
   /** Transactions per second; undefined keeps the scenario's. */
   readonly load: number | undefined;
@@ -62,22 +83,68 @@ export interface ScenarioLoad {
   readonly derivations: readonly string[];
 }
 
-/** Returns the load at the end of the growth. Throws `CannotStudy`. */
-export async function scenarioLoad(
-  inputs: Inputs,
-  request: SimulationRequest,
-  simulator: Simulator,
-  designs?: readonly string[],
-): Promise<Checked<ScenarioLoad>> {
-  const server = todaysServerOf(inputs, designs);
-  if (server === null) return grownLoad(inputs, request, simulator);
+/** Throws `CannotStudy`. */
+export async function poseFile(inputs: Inputs, first: FileContext): Promise<Checked<PosedFile>> {
+  if (builtInGroupsOf(first.run).length > 0) return poseBuiltIn(inputs, first);
+  const found = await scenarioLoad(inputs, first);
+  if (!found.ok) return found;
+  const { load, ...others } = found.value;
+  const loadOf = async (file: FileContext): Promise<number | undefined> =>
+    load === undefined || file.run === first.run
+      ? load
+      : (load * (await peakOf(file))) / (await peakOf(first));
+  const apply: PosedFile['apply'] = async (file) => ({
+    run: await file.reload({}),
+    load: await loadOf(file),
+  });
+  const grown = inputs.growth && periodOfGrowth(inputs.growth, inputs.period ?? YEAR_DAYS, null);
+  return { ok: true, value: { ...others, grown, apply } };
+}
+
+/** Returns the load at which the file's own servers have today's CPU utilization. */
+async function loadOnOwnServers(cpu: number, file: FileContext): Promise<Checked<ScenarioLoad>> {
+  const { run, seed, simulator } = file;
+  const baseline = await withArrivals(await baselineOf(run, simulator, { seed }), simulator);
+  const runWith = async (load: number) => (await withArrivals(baseline, simulator, load)).run;
+  const first = expectedTps(baseline.peaks[0]!.frozen);
+  const fit = await fitToCpu(cpu, { first, range: [LOADS[0], LOADS[1]], runWith }, simulator, seed);
+  const misfit = describeMisfit(cpu, fit);
+  if (misfit !== null)
+    return { ok: false, problems: { cpu: `${misfit}; check the hardware and the transactions` } };
+  const note =
+    `Since ${fit.name} is ${formatPercent(cpu)} busy, today's peak is taken to be ` +
+    `${formatNumber(significant(fit.value, 3))}/s.`;
+  return { ok: true, value: { load: fit.value, meanLoad: undefined, derivations: [note] } };
+}
+
+/** Returns the load at the end of the growth. */
+async function scenarioLoad(inputs: Inputs, file: FileContext): Promise<Checked<ScenarioLoad>> {
+  if (inputs.cpu === undefined) return grownLoad(inputs, file);
   if (inputs.load) {
     const why =
       "follows from today's server, because a scenario's statements have their own CPU time; " +
       'give only one of the two';
     return { ok: false, problems: { load: why } };
   }
-  const { run, seed = run.scenario.seed } = request;
+  const server = todaysServerOf(inputs, file.designs);
+  if (server === null && inputs.iops !== undefined) {
+    const why = 'needs `server`, or a built-in workload whose working set it can give';
+    return { ok: false, problems: { iops: why } };
+  }
+  const fitted = await (server ? loadOnServer(server, file) : loadOnOwnServers(inputs.cpu, file));
+  if (!fitted.ok) return fitted;
+  const { load, derivations } = fitted.value;
+  const grown = await grownLoad({ ...inputs, ...(load && { load }) }, file);
+  if (!grown.ok) return grown;
+  const notes = [...derivations, ...grown.value.derivations];
+  return { ok: true, value: { ...fitted.value, ...grown.value, derivations: notes } };
+}
+
+async function loadOnServer(
+  server: TodaysServer,
+  file: FileContext,
+): Promise<Checked<ScenarioLoad>> {
+  const { run, seed, simulator } = file;
   const basis = await measuredBasis(run, simulator, { seed });
   const derived = await checkedDerivation(deriveForScenario(basis, server, simulator));
   if (!derived.ok) return derived;
@@ -86,17 +153,10 @@ export async function scenarioLoad(
     const why = `means ${formatNumber(today.load)}/s of this scenario, over 100k/s; give the load`;
     return { ok: false, problems: { server: `${why} instead` } };
   }
-  const grown = await grownLoad({ ...inputs, load: today.load }, request, simulator);
-  if (!grown.ok) return grown;
-  const derivations = [...notes, ...grown.value.derivations];
-  return { ok: true, value: { ...grown.value, today, derivations } };
+  return { ok: true, value: { today, load: today.load, meanLoad: undefined, derivations: notes } };
 }
 
-async function grownLoad(
-  inputs: Inputs,
-  request: SimulationRequest,
-  simulator: Simulator,
-): Promise<Checked<ScenarioLoad>> {
+async function grownLoad(inputs: Inputs, file: FileContext): Promise<Checked<ScenarioLoad>> {
   const { load, meanLoad, growth, period = YEAR_DAYS } = inputs;
   if (growth?.added) {
     const why =
@@ -105,7 +165,7 @@ async function grownLoad(
     return { ok: false, problems: { growth: why } };
   }
   if (!meanLoad && !growth) return { ok: true, value: { load, meanLoad, derivations: [] } };
-  const peak = load ?? (await peakOf(request, simulator));
+  const peak = load ?? (await peakOf(file));
   const share = meanShareOf(inputs, peak);
   if (!share.ok) return share;
   const grown = peak * loadFactor(growth ?? {}, period);
@@ -126,7 +186,7 @@ async function grownLoad(
 }
 
 /** Returns the transactions per second at the highest peak. Only a run shows a closed loop's. */
-async function peakOf({ run, seed }: SimulationRequest, simulator: Simulator): Promise<number> {
+async function peakOf({ run, seed, simulator }: FileContext): Promise<number> {
   const baseline = await withArrivals(await baselineOf(run, simulator, { seed }), simulator);
   return expectedTps(baseline.peaks[0]!.frozen);
 }

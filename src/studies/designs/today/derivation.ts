@@ -37,7 +37,7 @@ type Range = readonly [least: number, most: number];
 
 /** The transactions per second that are searched, and the heaviest transaction. */
 const RATES: Range = [LOADS[0], 1e8];
-const MOST_CPU_SECONDS = 2;
+export const MOST_CPU_SECONDS = 2;
 
 /**
  * Finds the application with which the estimator gives today's CPU and IOPS on the user's service.

@@ -1,0 +1,114 @@
+/** A file asks `pgherd compare` whatever the options can. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../helpers/folder.ts';
+import { BUNDLED, pgherdInProcess } from '../helpers/in-process.ts';
+
+const folder = temporaryFolder();
+const LONG = { timeout: 600_000 };
+
+function saved(name, text) {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+async function json(...words) {
+  const { status, out, err } = await pgherdInProcess([...words, '--json', '-'], BUNDLED);
+  expect([0, 1, 3], err).toContain(status);
+  return { status, ...JSON.parse(out) };
+}
+
+test.each([
+  '--load 300/s --data 20GB --designs rds-multi-az --slo latency.p99<90ms --survive zone',
+  '--server db.r6g.large --cpu 50% --iops 900 --data 80GB --growth 2x/year --period 2y --estimate',
+  '--load 90/s --data 9GB --working-set 2GB --cpu-time 7ms --reads 55% --mean-load 40% ' +
+    '--connections 300 --commit 1y --region eu-west-1 --no-backups --designs patroni ' +
+    '--set patroni.ttl=60 --availability 99% --seed 7 --estimate',
+  '--load 200/s --data 50GB --machine 16cores,128GB,2TB --sites 2 --rpo 5s --estimate',
+])('the file that saves `%s` gets the same answer', LONG, async (line) => {
+  const words = ['--workload', 'web', ...line.split(' ')];
+  const file = join(folder, 'question.yaml');
+  const ofOptions = await json('compare', ...words, '--save-question', file);
+  const ofFile = await json('compare', file, ...words.filter((each) => each === '--estimate'));
+  expect(ofFile).toEqual({ ...ofOptions, scenario: 'question' });
+});
+
+const ownFile = (clients, question) =>
+  saved(
+    'own.yaml',
+    `hardware: {db: {cores: 1, memory: 2GB, price: 50}}
+servers: {pg1: {}}
+workload:
+  ${clients}
+compare: {as_written: true, availability: off, ${question}}
+variants:
+  double: {set: {hardware.db.cores: 2}}
+`,
+  );
+
+test.each([
+  ['the load', 'clients: {app: {builtin: web, data: 1GB}}'],
+  ['the weight', 'clients: {app: {builtin: web, data: 1GB, rate: 40/s}}'],
+  [
+    'the load of SQL',
+    'pgbench: {scale: 1}\n  clients: {app: {count: 9, rate: 50/s, run: select-only}}',
+  ],
+])('the measured CPU of its own server gives %s', LONG, async (what, clients) => {
+  const { designs, derivations } = await json(
+    'compare',
+    ownFile(clients, 'cpu: 40%, growth: 50%/year'),
+  );
+  const [own, double] = designs.map(({ figures }) => figures);
+  // After a year, the utilization law gives 60% on one core, and 30% on two.
+  expect(Math.abs(own.cpuUtilization / 0.6 - 1)).toBeLessThan(0.1);
+  expect(Math.abs(double.cpuUtilization / 0.3 - 1)).toBeLessThan(0.1);
+  expect(double.question.load).toBe(own.question.load);
+  if (what === 'the weight') expect(own.question.load).toBeCloseTo(60);
+  expect(derivations).toHaveLength(2);
+});
+
+test('shards start from the measured CPU of one', LONG, async () => {
+  const file = saved(
+    'shards.yaml',
+    `hardware: {db: {cores: 1, memory: 2GB, price: 50}}
+servers: {shard: {replicas: 2}}
+shards: {by: hash, servers: shard}
+workload: {clients: {app: {builtin: web, data: 200MB}}}
+compare: {cpu: 75%, availability: off}
+variants: {more: {set: {servers.shard.replicas: 6}}}`,
+  );
+  const { designs } = await json('compare', file);
+  const means = designs.map(({ figures: { machines } }) =>
+    machines.reduce((sum, each) => sum + each.cpuUtilization / machines.length, 0),
+  );
+  expect(Math.abs(means[0] / 0.75 - 1)).toBeLessThan(0.1);
+  expect(Math.abs(means[1] / 0.25 - 1)).toBeLessThan(0.15);
+});
+
+test('a rate that cannot give the measured CPU is refused', LONG, async () => {
+  const file = ownFile('clients: {app: {builtin: web, data: 1GB, rate: 600/s}}', 'cpu: 5%');
+  const { status, err } = await pgherdInProcess(['compare', file], BUNDLED);
+  expect([status, err]).toEqual([2, expect.stringMatching(/own.yaml:5:\d+: compare.cpu.*`rate`/)]);
+});
+
+test.each(['compare', 'check'])('%s locates a wrong value', async (command) => {
+  const file = ownFile('clients: {app: {builtin: web, data: 1GB, rate: 9/s}}', 'growth: fast');
+  const { status, err } = await pgherdInProcess([command, file], BUNDLED);
+  expect([status, err]).toEqual([2, expect.stringMatching(/own.yaml:5:\d+: compare.growth/)]);
+});
+
+test('the data of a file grows by its inserts, unless it says otherwise', LONG, async () => {
+  const file = saved(
+    'plain.yaml',
+    'servers: {pg1: {}}\nworkload: {clients: {app: {builtin: web, data: 20GB, rate: 2000/s}}}',
+  );
+  const diskOf = async (...more) =>
+    (await json('compare', file, '--designs', 'rds', '--estimate', ...more)).designs[0].figures
+      .disk;
+  const ofOptions = await json(
+    ...'compare --load 2000/s --data 20GB --designs rds --estimate'.split(' '),
+  );
+  expect(await diskOf('--set', 'size.growth_days=0')).toBe(ofOptions.designs[0].figures.disk);
+  expect(await diskOf()).not.toBe(ofOptions.designs[0].figures.disk);
+});
