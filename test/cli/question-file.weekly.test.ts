@@ -86,6 +86,13 @@ variants: {more: {set: {servers.shard.replicas: 6}}}`,
   expect(Math.abs(means[1] / 0.25 - 1)).toBeLessThan(0.15);
 });
 
+test('another command passes no limit on a load that only `compare` applies', LONG, async () => {
+  const file = ownFile('clients: {app: {builtin: web, data: 1GB, rate: 9/s}}', 'cpu: 80%');
+  const limit = ['--set', 'slo=[latency.p99 < 50ms]', '--set', 'duration=20s'];
+  expect((await json('run', file, '--base-only', ...limit)).status).toBe(3);
+  expect((await json('compare', file, '--slo', 'latency.p50 < 5s')).status).toBe(0);
+});
+
 test('a rate that cannot give the measured CPU is refused', LONG, async () => {
   const file = ownFile('clients: {app: {builtin: web, data: 1GB, rate: 600/s}}', 'cpu: 5%');
   const { status, err } = await pgherdInProcess(['compare', file], BUNDLED);

@@ -28,7 +28,17 @@ export function loadWarnings(scenario: Scenario, file: ScenarioFile): WarningFin
       groups.flatMap((group) => groupWarning(scenario, group) ?? []),
     ),
     ...withGap('ignored-key', 'none', isUnused ? [{ path: ['workload', 'time_of_day'], why }] : []),
+    ...withGap('ignored-key', 'plan', measuredLoadIn(file)),
   ];
+}
+
+/** A comparison applies these keys, and then removes the section. */
+function measuredLoadIn({ compare }: ScenarioFile): Finding[] {
+  const why =
+    'sets the load only in `pgherd compare`; for other commands, write the `rate` and the ' +
+    '`weight` that it reports, and remove this key';
+  const keys = (['cpu', 'load'] as const).filter((key) => compare?.[key] !== undefined);
+  return keys.map((key) => ({ path: ['compare', key], why }));
 }
 
 function groupWarning(scenario: Scenario, group: ClientGroup): GroupFinding | null {
