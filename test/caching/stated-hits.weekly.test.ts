@@ -6,6 +6,7 @@ import { assumptionsIn } from '../../src/scenario/assumptions/stored.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
 import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { prepareOrThrow, samplesOf } from '../../src/studies/experiments/executor.ts';
+import { cache as cacheStep } from '../../src/studies/ladder/cache.ts';
 import { expectNear, GIB } from '../studies/estimate/situation.ts';
 import { load, run } from './support.ts';
 
@@ -87,6 +88,14 @@ describe('the default', () => {
     const values = applicationScenario(WEB);
     values.workload.transactions.report_bi = 'SELECT count(*) FROM comments;';
     expect(keysForBuiltIn(values).transactions).toEqual(['read_issue', 'read_list']);
+  });
+
+  test('is a guess of the scaling step', async () => {
+    const given = applicationRun(WEB);
+    const [[{ changes, guesses }]] = cacheStep.propose(given);
+    const { scenario } = await prepareOrThrow(builtInSimulator, { run: given, changes });
+    expect(scenario.caches.get('rows').stated).toEqual(all(0.8));
+    expect(guesses.join()).toContain('80%');
   });
 
   test('does not apply to SQL of the user', () => {
