@@ -1,6 +1,6 @@
 /** The tables that have a row for each design. The first row of each is its header. */
 
-import { formatPercent, formatPercentDown, significant } from '../../kernel/format.ts';
+import { formatPercent, formatPercentDown } from '../../kernel/format.ts';
 import type { DesignComparison, DesignFigures } from '../../studies/designs/result.ts';
 import {
   type BuiltDesign,
@@ -13,6 +13,7 @@ import type { Latency } from '../../studies/review/result.ts';
 import { NO_VERDICT } from '../answer/slowed-statements.ts';
 import { availabilityConditions } from '../drill/spare.ts';
 import { availabilityText } from '../drill/wording.ts';
+import { LIMIT_LABEL, limitCells } from './advice/first-limit.ts';
 import { billParts } from './bill-parts.ts';
 import {
   availabilityRange,
@@ -46,7 +47,7 @@ interface Column {
 const LARGEST_PARTS = 3;
 const WORDS = [
   ...['role', 'place', 'limits', 'affects'],
-  ...['design', 'source', 'hardware', 'size', 'machine', 'busiest resource'],
+  ...['design', 'source', 'hardware', 'size', 'machine', LIMIT_LABEL, 'when'],
   ...['weight', 'example', 'service', 'region', 'disk', 'pricing', 'largest costs'],
   ...['recovery', 'manual', 'basis', 'peak carried', 'managed', 'self-managed'],
 ];
@@ -77,6 +78,11 @@ const MAIN: readonly Column[] = [
   STALE,
   ofLostHost('downtime', 'downtime', formatWorstDowntime),
   ofLostHost('lost data', 'lostSeconds', formatLostData),
+];
+
+const FIRST_LIMIT: readonly Column[] = [
+  { header: LIMIT_LABEL, text: ({ figures }) => limitCells(figures.firstLimit)[0] },
+  { header: 'when', text: ({ figures }) => limitCells(figures.firstLimit)[1] },
 ];
 
 const YEAR: readonly Column[] = [
@@ -170,7 +176,6 @@ export function yearRows(designs: readonly BuiltDesign[]): Rows {
 
 /** Returns the figures under load that the main table leaves out. */
 export function loadRows({ designs }: DesignComparison): Rows {
-  const times = (factor: number) => `${significant(factor, 2)}×`;
   const hits = (share: number) => formatPercentDown(share, 1);
   const latencies: Column[] = isUnsplit(designs)
     ? [
@@ -189,10 +194,13 @@ export function loadRows({ designs }: DesignComparison): Rows {
     ...latencies,
     numeric('disk I/O', ({ figures }) => figures.diskUtilization, formatPercent),
     numeric('cache hits', ({ figures }) => figures.hitRatio, hits),
-    numeric('headroom', ({ figures }) => figures.headroom, times),
-    { header: 'busiest resource', text: ({ figures }) => figures.busiest ?? NO_FIGURE },
+    ...FIRST_LIMIT,
   ];
   return rowsOf(columns, designs.filter(isBuilt));
+}
+
+export function limitRows(designs: readonly BuiltDesign[]): Rows {
+  return rowsOf([NAME, ...FIRST_LIMIT], designs);
 }
 
 /** Says why `loadRows` has only one latency, if it has. */

@@ -9,6 +9,7 @@ import type { Warned, Warning } from '../../measure/warnings.ts';
 import type { Assumed } from '../../run/assumptions.ts';
 import type { Availability } from '../failover/availability.ts';
 import type { DrilledFailure } from '../failover/result.ts';
+import type { Purchase } from '../review/purchase-result.ts';
 import type {
   DesignReviewRow,
   MachineFigures,
@@ -17,7 +18,6 @@ import type {
 } from '../review/result.ts';
 import type { Judgement } from '../verdicts/judge.ts';
 import type { Application } from './application.ts';
-import type { Purchase } from './purchase-result.ts';
 
 export interface DesignComparison extends Assumed, Warned, Matched {
   /** The scenario that gave the workload; null for the typical application. */

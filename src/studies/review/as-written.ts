@@ -24,10 +24,12 @@ import { survivalIn } from './after-loss.ts';
 import { untestedJobWarnings } from './every-job.ts';
 import { latencyOf } from './latency.ts';
 import { findFirstLimit } from './limits/first-limit.ts';
+import type { PeakEvidence } from './limits/gauges.ts';
 import { evidenceIn, usageIn } from './limits/usage.ts';
 import type { LoadRuns } from './load.ts';
-import { marginFor, thinMarginText, USUAL_CPU_TARGET } from './margin.ts';
+import { type Margin, marginFor, thinMarginText, USUAL_CPU_TARGET } from './margin.ts';
 import { NO_GROWTH, type Period } from './period.ts';
+import type { Purchase } from './purchase-result.ts';
 import { questionOf } from './question.ts';
 import type { BuiltTopology, Review, ReviewedTopology, WrittenComparison } from './result.ts';
 import { type Runs, review } from './review.ts';
@@ -48,6 +50,14 @@ export interface WrittenOptions extends Pick<ReviewedTopology, 'name' | 'kind' |
   /** The stated growth. The run has the load and the data at its end. */
   readonly period?: Period | undefined;
   readonly onStep?: OnStep;
+  /** Specifies the user's own hardware, if the topology has any. */
+  purchaseFor?(evidence: LoadEvidence): Purchase | undefined;
+}
+
+export interface LoadEvidence {
+  readonly runs: LoadRuns;
+  readonly peaks: readonly PeakEvidence[];
+  readonly margin: Margin;
 }
 
 /** The keys that describe one run of a file, which a review does not make. */
@@ -104,6 +114,7 @@ export async function reviewAsWritten(
   const { period = NO_GROWTH } = options;
   const peaks = await evidenceIn(runs, simulator);
   const firstLimit = findFirstLimit(usageIn(runs.given, peaks, margin, period), period);
+  const purchase = options.purchaseFor?.({ runs, peaks, margin });
 
   const verdict = verdictOf(found, margin);
   const isResponseGiven = valueOfKey(values, 'drill.response') !== undefined;
@@ -140,6 +151,7 @@ export async function reviewAsWritten(
       bill,
       ...(firstLimit && { firstLimit }),
     },
+    ...(purchase && { purchase }),
     checks: verdict.checks,
     assumed: assumptionsOf(run),
     ...matchField(scenario),

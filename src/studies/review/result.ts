@@ -11,6 +11,7 @@ import type { Changes } from '../simulator.ts';
 import type { Judgement } from '../verdicts/judge.ts';
 import type { Checks } from '../verdicts/seeds.ts';
 import type { Resource } from '../verdicts/utilization.ts';
+import type { Purchase } from './purchase-result.ts';
 
 /** All that the runs of one scenario have shown, as plain data. No margin is applied to it. */
 export interface Review extends Pick<TopologyFigures, 'monthly' | 'bill'> {
@@ -60,6 +61,8 @@ export interface ReviewedTopology extends Assumed, Matched {
   readonly requiredSurvival: RequiredSurvival | null;
   /** Null for a design that cannot be built. */
   readonly figures: WrittenFigures | null;
+  /** Present if it has servers on the user's own hardware. */
+  readonly purchase?: Purchase;
 }
 
 export type BuiltTopology = ReviewedTopology & { readonly figures: WrittenFigures };

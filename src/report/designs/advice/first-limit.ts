@@ -7,33 +7,35 @@ import { NO_FIGURE, roughLoad } from '../cells.ts';
 
 export const LIMIT_LABEL = 'runs out first';
 
-/** Returns a table's cell, as in `pg1 CPU at 2,350/s, in 7 months`. */
-export function limitCell(limit: FirstLimit | undefined): string {
-  if (limit === undefined) return NO_FIGURE;
-  const { resource, server, load, days } = limit;
-  const name = server === null ? resource : `${server} ${resource}`;
-  const when = days === null ? [] : [days === 0 ? 'already' : `in ${formatDays(days)}`];
-  return [load === null ? name : `${name} at ${roughLoad(load)}`, ...when].join(', ');
+/** Returns two cells of a table, such as `pg1 CPU` and `in 7 months, at 2,400/s`. */
+export function limitCells(limit: FirstLimit | undefined): [what: string, when: string] {
+  if (limit === undefined) return [NO_FIGURE, NO_FIGURE];
+  const { resource, server } = limit;
+  return [server === null ? resource : `${server} ${resource}`, describePoint(limit)];
 }
 
 /** Returns the sentences on the first limit and on the margin; none without a limit. */
 export function limitSentences(limit: FirstLimit | undefined): string[] {
   if (limit === undefined) return [];
-  const { utilization, days, margin, byLoad } = limit;
+  const { utilization, days, byLoad } = limit;
   const subject = `The ${nameOf(limit)}`;
   const next = byLoad ? [`The ${nameOf(byLoad)} ${describeFull(byLoad)}.`] : [];
   if (days === 0) return [`${subject} ${describeFull(limit)}.`, ...next];
 
   // Wear starts at zero, which says nothing about the rate of writes.
   const today = utilization > 0 ? ` (${formatPercent(utilization)} used today)` : '';
-  const owner =
-    nameOf(margin) === nameOf(limit) ? 'Its margin' : `The margin of the ${nameOf(margin)}`;
-  const end = margin.days === 0 ? 'is used up already' : `ends ${describePoint(margin)}`;
-  return [
-    `${subject}${today} will run out first, ${describePoint(limit)}.`,
-    `${owner} ${end}.`,
-    ...next,
-  ];
+  const first = `${subject}${today} will run out first, ${describePoint(limit)}.`;
+  return [first, describeMargin(limit), ...next];
+}
+
+function describeMargin({ margin, ...full }: FirstLimit): string {
+  const isLost = margin.days === 0;
+  if (nameOf(margin) === nameOf(full))
+    return `The margin ${isLost ? 'is used up already' : `ends ${describePoint(margin)}`}.`;
+  const end = isLost
+    ? 'cannot keep the margin today'
+    : `will lose the margin ${describePoint(margin)}`;
+  return `The ${nameOf(margin)} ${end}.`;
 }
 
 function nameOf({ resource, server }: Limit): string {
@@ -48,6 +50,6 @@ function describeFull(limit: Limit): string {
 }
 
 function describePoint({ load, days }: Limit): string {
-  const when = days === null ? [] : [`in ${formatDays(days)}`];
+  const when = days === null ? [] : [days === 0 ? 'already' : `in ${formatDays(days)}`];
   return [...when, ...(load === null ? [] : [`at ${roughLoad(load)}`])].join(', ');
 }

@@ -5,7 +5,7 @@ import { table } from '../../html/tables-and-tabs.ts';
 import { prose } from '../../html/without-flags.ts';
 import { type Style, wrap } from '../../terminal/style.ts';
 import {
-  type OwnDesign,
+  type Specified,
   specificationNotes,
   specificationRows,
   specificationTitle,
@@ -17,7 +17,11 @@ const LEAST_REASON_WIDTH = 24;
 const IN_ANSWER = ['servers', 'CPU', 'memory', 'drives'];
 
 /** Lists the purchase as running text. A line that the quote fails stands apart. */
-export function briefSpecificationBlock(design: OwnDesign | undefined, style: Style): string[] {
+export function briefSpecificationBlock(
+  design: Specified | undefined,
+  style: Style,
+  isInAnswer = true,
+): string[] {
   if (design === undefined) return [];
   const { lines, quotePasses } = design.purchase;
   const indent = (text: string) => wrap(text, style.width - 2).map((line) => `  ${line}`);
@@ -26,7 +30,7 @@ export function briefSpecificationBlock(design: OwnDesign | undefined, style: St
   );
   const others = lines
     .filter(({ quote }) => quote?.passes !== false)
-    .filter(({ item }) => quotePasses || !IN_ANSWER.includes(item));
+    .filter(({ item }) => quotePasses || !isInAnswer || !IN_ANSWER.includes(item));
   return [
     ...wrap(specificationTitle(design), style.width).map(style.strong),
     ...failed.flatMap(indent).map(style.bad),
@@ -35,7 +39,7 @@ export function briefSpecificationBlock(design: OwnDesign | undefined, style: St
 }
 
 export function specificationBlock(
-  design: OwnDesign | undefined,
+  design: Specified | undefined,
   style: Style,
   mostNotes = Infinity,
 ): string[] {
@@ -65,7 +69,7 @@ export function specificationBlock(
   ];
 }
 
-export function specificationSection(design: OwnDesign | undefined): Markup | null {
+export function specificationSection(design: Specified | undefined): Markup | null {
   if (design === undefined) return null;
   const rows = specificationRows(design.purchase).map((row) =>
     row.map((cell) => (cell.includes('✗') ? html`<b class="bad">${cell}</b>` : cell)),

@@ -4,15 +4,26 @@ import { counted, formatBytes, significant } from '../../../kernel/format.ts';
 import { quotedName } from '../../../measure/names.ts';
 import { PERIOD_DAYS, periodText } from '../../../studies/designs/growth.ts';
 import { describeDrives } from '../../../studies/designs/purchase/server-lines.ts';
-import type { Purchase, SpecifiedServer } from '../../../studies/designs/purchase-result.ts';
 import type { ComparedDesign, DesignComparison } from '../../../studies/designs/result.ts';
 import { leadersOf } from '../../../studies/designs/winners.ts';
+import type { Purchase, SpecifiedServer } from '../../../studies/review/purchase-result.ts';
+import type { ReviewedTopology } from '../../../studies/review/result.ts';
 import { listed } from '../../drill/wording.ts';
 import { limitSentences } from '../advice/first-limit.ts';
 import { cloudTitle, dollars, NO_FIGURE } from '../cells.ts';
 import type { Rows } from '../table.ts';
 
-export type OwnDesign = ComparedDesign & { readonly purchase: Purchase };
+/** A design or a file with a specification. */
+export interface Specified {
+  readonly name: string;
+  readonly purchase: Purchase;
+}
+
+export type OwnDesign = ComparedDesign & Specified;
+
+export function specifiedIn({ name, purchase }: ReviewedTopology): Specified | undefined {
+  return purchase && { name, purchase };
+}
 
 const MONTH_DAYS = PERIOD_DAYS['month']!;
 
@@ -50,7 +61,7 @@ export function describeFailedQuote({ name, purchase }: OwnDesign): string {
   return `Your machine misses the specification for ${items}. ${remedy}`;
 }
 
-export function specificationTitle({ name, purchase }: OwnDesign): string {
+export function specificationTitle({ name, purchase }: Specified): string {
   const { server, isConfirmed, shortfall } = purchase;
   const why = shortfall === null ? '' : `: ${shortfall}`;
   if (server === null) return `The nearest hardware for ${name}, which does not suffice${why}`;
@@ -82,7 +93,7 @@ export function specificationNotes(purchase: Purchase, hasTable = true): string[
   return [
     [`${legend}${describePeriod(purchase)}`, ...limitSentences(purchase.firstLimit)].join(' '),
     ...describeWeights(purchase),
-    describeRenting(purchase),
+    ...(purchase.renting === undefined ? [] : [describeRenting(purchase)]),
   ];
 }
 
@@ -102,8 +113,7 @@ function describePeriod({ days, isPeriodAssumed, hasGrowth }: Purchase): string 
 }
 
 function describeRenting({ renting, days, quotePasses }: Purchase): string {
-  if (renting === null)
-    return 'No cloud machine suffices for this design, so it has no rent to compare.';
+  if (!renting) return 'No cloud machine suffices for this design, so it has no rent to compare.';
   const { cloud, machine, total, breakEvenPerMachine: most, quotedPerMachine: quoted } = renting;
   const rough = (amount: number): string => dollars(significant(amount, 3));
   const terms = renting.commitmentYears > 0 ? 'at reserved prices' : 'on demand';

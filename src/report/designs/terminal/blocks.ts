@@ -4,6 +4,7 @@ import type { DesignComparison } from '../../../studies/designs/result.ts';
 import type { BuiltDesign } from '../../../studies/designs/winners.ts';
 import { partialMatchLines } from '../../match.ts';
 import { answerLines, type Style, wrap } from '../../terminal/style.ts';
+import { limitSentences } from '../advice/first-limit.ts';
 import { ladderLegend, ladderRows } from '../advice/ladder.ts';
 import { aftermathText, sourcesText } from '../aftermath.ts';
 import { answerSentences, cautionLines } from '../answer.ts';
@@ -17,7 +18,7 @@ import {
   reviewTitle,
   survivalText,
 } from '../review.ts';
-import { comparisonRows, yearNote, yearRows } from '../table.ts';
+import { comparisonRows, limitRows, yearNote, yearRows } from '../table.ts';
 import { WEIGHT_FLAGS, weightRows, weightText } from '../weights.ts';
 import { legendText } from '../wording.ts';
 import { type Beside, type Comparison, fileVerdict } from '../written/beside.ts';
@@ -109,6 +110,14 @@ export function mainTable(
     ...fitted(comparisonRows({ designs }, isFull), style, dispensable),
     ...indented(legendText({ designs }, isFull), style).map(style.faint),
   ];
+}
+
+/** Says what runs out first: in sentences for one design, and in a table for several. */
+export function limitBlock(designs: readonly BuiltDesign[], style: Style): Block {
+  const [only, second] = designs;
+  if (second) return fitted(limitRows(designs), style);
+  const text = limitSentences(only?.figures.firstLimit).join(' ');
+  return only && text ? paragraphs([`${only.name}: ${text}`], style) : [];
 }
 
 export function machineBlock(design: BuiltDesign, style: Style): Block {

@@ -5,7 +5,10 @@ import type { BuiltTopology, WrittenComparison } from '../../../studies/review/r
 import { assumptionLines, assumptionRows } from '../../assumptions.ts';
 import { studyWarningLines } from '../../terminal/study-warnings.ts';
 import type { Style } from '../../terminal/style.ts';
+import { limitSentences } from '../advice/first-limit.ts';
 import { writtenHeadline } from '../changes/headline.ts';
+import { briefSpecificationBlock, specificationBlock } from '../purchase/layout.ts';
+import { specifiedIn } from '../purchase/wording.ts';
 import { describeQuestion } from '../written/question.ts';
 import { causeLines, recoveryRows } from '../written/recovery.ts';
 import { groupRows, listBuilt, serverRows, sideBySideRows } from '../written/tables.ts';
@@ -47,10 +50,12 @@ export function detailBlocks(
 
 function topologyBlocks(topology: BuiltTopology, style: Style, isFull: boolean): Block[] {
   const { name, figures } = topology;
+  const own = specifiedIn(topology);
+  const limit = limitSentences(figures.firstLimit).join(' ');
   const recovery = recoveryRows(topology).map((row) => (isFull ? row : row.slice(0, -1)));
   return [
     titled(name, indented(describeQuestion(figures), style), style),
-    fitted(serverRows(figures), style),
+    [...fitted(serverRows(figures), style), ...indented(limit, style)],
     withMisses(fitted(groupRows(figures), style), style),
     figures.review.length > 0 ? withMisses(fitted(recovery, style), style) : [],
     [
@@ -58,5 +63,6 @@ function topologyBlocks(topology: BuiltTopology, style: Style, isFull: boolean):
       ...checkLines(topology).flatMap((text) => withMisses(indented(text, style, 2), style)),
       ...indented(noteSentences(topology).join(' '), style),
     ],
+    isFull ? specificationBlock(own, style) : briefSpecificationBlock(own, style, false),
   ];
 }

@@ -26,6 +26,7 @@ import {
   type Block,
   besideBlock,
   ladderBlock,
+  limitBlock,
   MOST_BESIDE,
   mainTable,
   paragraphs,
@@ -71,6 +72,7 @@ export function summaryText(comparison: Comparison, style: Style): string {
     beside: besideBlock(beside, comparison, style),
     purchase: none,
     table: none,
+    limits: none,
     passedOver: none,
     loss: none,
     reasons: notesOf(reasons).map(style.bad),
@@ -101,7 +103,10 @@ export function summaryText(comparison: Comparison, style: Style): string {
   const purchase = briefSpecificationBlock(bought, style);
   if (bought?.purchase.quotePasses === false) blocks.purchase = purchase;
   add({ changes: notesOf(designHeadline(comparison, beside)) });
+  // The notes of a purchase and the table beside a file name the first limit themselves.
+  const limits = bought || beside ? none : limitBlock(isOpen && best ? [best] : featured, style);
   add({ review });
+  if (comparison.growsLoad) add({ limits });
   add({ passedOver: notesOf([passedOverLines(comparison).join(' ')]) });
   if (isOpen) add({ reasons: notesOf(rejectionLines(comparison)).map(style.doubtful) });
   add({ purchase });
@@ -116,6 +121,7 @@ export function summaryText(comparison: Comparison, style: Style): string {
   const ofLoss =
     isOpen || isRepeated ? null : requiredLossRows(featured, comparison.requiredSurvival);
   if (ofLoss) add({ loss: fitted(ofLoss, style) });
+  add({ limits });
   const unstated = assumedRows(comparison, true);
   for (const most of [1, 2, 3]) add({ assumed: assumptionLines(unstated, style, false, most) });
   return blocksText(Object.values(blocks));

@@ -7,6 +7,8 @@ import { html, type Markup } from '../../html/markup.ts';
 import { scrolling } from '../../html/tables-and-tabs.ts';
 import { topologySvg } from '../../topology/svg.ts';
 import { diagramOf } from '../diagram.ts';
+import { specificationSection } from '../purchase/layout.ts';
+import { specifiedIn } from '../purchase/wording.ts';
 import { aligned, billMarkup } from '../sections.ts';
 import type { Rows } from '../table.ts';
 import { describeQuestion } from './question.ts';
@@ -33,5 +35,6 @@ ${scenario ? scrolling(topologySvg(diagramOf(scenario))) : null}
 ${figures.review.length > 0 ? recovery : null}
 ${checks.length > 0 ? html`<h3>Other requirements</h3><ul>${checks}</ul>` : null}
 <p class="why">${withCodeSpans(noteSentences(topology).join(' '))}</p>
-<h3>Monthly bill</h3>${billMarkup(topology)}</div>\n`;
+<h3>Monthly bill</h3>${billMarkup(topology)}
+${specificationSection(specifiedIn(topology))}</div>\n`;
 }

@@ -10,6 +10,7 @@ import type {
   WrittenFigures,
 } from '../../../studies/review/result.ts';
 import type { Judgement } from '../../../studies/verdicts/judge.ts';
+import { LIMIT_LABEL, limitCells } from '../advice/first-limit.ts';
 import { dollars, markedName, NO_FIGURE } from '../cells.ts';
 import type { Rows } from '../table.ts';
 import { comparedLosses } from './recovery.ts';
@@ -22,6 +23,7 @@ export function listBuilt(all: readonly ReviewedTopology[]): BuiltTopology[] {
 export function priceRows(all: readonly (BuiltTopology | BuiltDesign)[]): Rows {
   const prices = all.map(({ figures }) => figures.monthly);
   const [first = null, ...others] = prices;
+  const limits = all.map(({ figures }) => limitCells(figures.firstLimit));
   const differences = others.map((monthly) => formatDifference(monthly, first));
   return [
     ['', ...all.map(markedName)],
@@ -29,6 +31,8 @@ export function priceRows(all: readonly (BuiltTopology | BuiltDesign)[]): Rows {
     ...(others.length > 0 && first !== null ? [['  against the first', '', ...differences]] : []),
     ['servers', ...all.map(({ figures }) => String(figures.servers))],
     ['highest CPU utilization', ...all.map(({ figures }) => formatPercent(figures.cpuUtilization))],
+    [LIMIT_LABEL, ...limits.map(([what]) => what)],
+    ['  when', ...limits.map(([, when]) => when)],
   ];
 }
 

@@ -6,10 +6,18 @@ import { neededBytes } from '../../choose/volumes.ts';
 import { reestimated } from '../../estimate/estimate.ts';
 import type { ServerEstimate } from '../../estimate/server.ts';
 import { ROOM } from '../../review/margin.ts';
-import type { Appraisal } from '../choice/appraisal.ts';
+import type { Appraisal, Need } from '../choice/appraisal.ts';
 import { measuredIops } from '../choice/measured-iops.ts';
 
 export const DAY_SECONDS = 86_400;
+
+/** The estimate of a design or a file on one type of server. Its peaks list only those servers. */
+export interface Sized extends Omit<Appraisal, 'need' | 'offer'> {
+  readonly need: Pick<
+    Need,
+    'current' | 'growthDays' | 'demands' | 'margin' | 'correction' | 'leastIops'
+  >;
+}
 
 /** The figures of the busiest server at the end of the period. */
 export interface Needs {
@@ -27,13 +35,13 @@ export interface Needs {
   readonly ratedBytesPerDay: number;
 }
 
-export function measureNeeds({ need, peaks, busiest, machine }: Appraisal, days: number): Needs {
+export function measureNeeds({ need, peaks, busiest, machine }: Sized, days: number): Needs {
   const { current, growthDays, demands, margin, correction } = need;
   const findPeak = (read: (server: ServerEstimate) => number): number =>
     Math.max(...peaks.flatMap(({ servers }) => servers.map(read)));
-  const writeRates = reestimated(busiest, demands.mean).servers.map(
-    (each) => each.diskBytesPerSecond - PAGE_BYTES * each.readsPerSecond,
-  );
+  const writeRates = reestimated(busiest, demands.mean)
+    .servers.filter(({ member }) => busiest.servers.some((each) => each.member === member))
+    .map((each) => each.diskBytesPerSecond - PAGE_BYTES * each.readsPerSecond);
   const writtenBytesPerDay = DAY_SECONDS * Math.max(0, ...writeRates);
   return {
     cpu: findPeak(({ cpu }) => cpu.utilization),

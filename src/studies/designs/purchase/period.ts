@@ -5,7 +5,7 @@ import type { Context } from '../choice/entries.ts';
 import { periodOfGrowth, YEAR_DAYS } from '../growth.ts';
 
 /** Without growth, the period matters only for the cost, and is a usual term of depreciation. */
-const USUAL_DAYS = 3 * YEAR_DAYS;
+export const USUAL_DAYS = 3 * YEAR_DAYS;
 
 export function periodOf({ wishes, basis }: Pick<Context, 'wishes' | 'basis'>): Period {
   const { growth, application, period } = wishes;

@@ -5,6 +5,7 @@ import { listed } from '../../../scenario/problem.ts';
 import { writeSize } from '../../../scenario/units.ts';
 import { findFirstLimit } from '../../review/limits/first-limit.ts';
 import { ROUNDING } from '../../review/margin.ts';
+import type { Purchase, Renting } from '../../review/purchase-result.ts';
 import type { Sample, Simulator } from '../../simulator.ts';
 import type { Parts } from '../candidates.ts';
 import type { Priced } from '../choice/appraisal.ts';
@@ -13,14 +14,13 @@ import { type Context, estimateDesign, refusalOf } from '../choice/entries.ts';
 import type { Confirmed } from '../choice/trial.ts';
 import { hasMargin } from '../choice/trial.ts';
 import { usageOf } from '../choice/usage.ts';
-import type { Purchase, Renting } from '../purchase-result.ts';
 import type { ComparedDesign } from '../result.ts';
-import { measureNeeds } from './needs.ts';
 import { periodOf } from './period.ts';
 import { estimateRenting } from './renting.ts';
 import {
   appraiseOn,
   chooseServer,
+  holdsData,
   placeOnLargest,
   type Specified,
   serverMaker,
@@ -56,7 +56,7 @@ export async function planPurchase(
   const { need } = built ?? (await estimateDesign(placeOnLargest(parts), context));
   const first = await chooseServer(need, context);
   const chosen = await serverMaker(context).build(first);
-  const specified = { server: specifyServer(first, context), chosen };
+  const specified = { server: specifyServer(first, periodOf(context).days), chosen };
   const quoted =
     given === null ? null : (built ?? (await appraiseOn(parts.design.hosting, need, context)));
   const renting = await estimateRenting(quoted ?? chosen, context);
@@ -87,7 +87,10 @@ export async function confirmPlan(
   if (ofQuote && describePurchase(checked, context).quotePasses)
     return { found: ofQuote, plan: checked };
   const run = await confirmOffer(plan.first, basis, simulator, serverMaker(context));
-  const specified = { server: specifyServer(run.candidate, context), chosen: run.corrected };
+  const specified = {
+    server: specifyServer(run.candidate, periodOf(context).days),
+    chosen: run.corrected,
+  };
   const found = ofQuote ?? run;
   return { found, plan: { ...checked, specified, run, windows: found.runs.windows } };
 }
@@ -131,9 +134,7 @@ function describePurchase(plan: Plan, context: Context): Purchase {
     ...listSupportLines(chosen, days),
   ];
   const carriesLoad = run ? hasMargin(run) : chosen.shortfall === null;
-  const { diskBytes, ratedBytesPerDay } = measureNeeds(chosen, days);
-  const { usableBytes, dwpd } = server.drives;
-  const holdsData = usableBytes >= diskBytes && dwpd * usableBytes >= ratedBytesPerDay;
+  const { dwpd } = server.drives;
   const usage = usageOf(quoted ?? chosen, windows, period);
   const wear = listWear(quoted ?? chosen, period, quoted ? (wishes.quote?.dwpd ?? null) : dwpd);
   const limit = findFirstLimit({ ...usage, stocks: [...usage.stocks, ...wear] }, period);
@@ -141,7 +142,7 @@ function describePurchase(plan: Plan, context: Context): Purchase {
     days,
     isPeriodAssumed: wishes.period === undefined,
     hasGrowth: wishes.growth !== undefined || basis.current.bytesPerDay > 0,
-    server: carriesLoad && holdsData ? server : null,
+    server: carriesLoad && holdsData(server, chosen, days) ? server : null,
     shortfall: carriesLoad ? null : (chosen.shortfall?.text ?? null),
     isConfirmed: run !== null && carriesLoad,
     coresByWeight: scaleCores(chosen, context),

@@ -3,13 +3,13 @@
 import { SELF_MANAGED } from '../../../components/wiring/hosting.ts';
 import { sumOf } from '../../estimate/demand.ts';
 import { machineName } from '../../review/labels.ts';
+import type { Renting } from '../../review/purchase-result.ts';
 import type { Appraisal } from '../choice/appraisal.ts';
 import { cheapestOffer } from '../choice/choose.ts';
 import { type Context, refusalOf } from '../choice/entries.ts';
 import { changedNeed, yearsOf } from '../choice/what-if.ts';
 import { vendorOf } from '../cloud.ts';
 import { PERIOD_DAYS, YEAR_DAYS } from '../growth.ts';
-import type { Renting } from '../purchase-result.ts';
 import { periodOf } from './period.ts';
 import { moveNeed, rehost } from './server.ts';
 

@@ -13,31 +13,29 @@ import { keptMemoryBytes, wantedMemoryBytes } from '../../choose/common/suitabil
 import { loadOf, perSecondOf } from '../../estimate/demand.ts';
 import { cpuUnitOf } from '../../review/labels.ts';
 import { excessesOver, ROOM } from '../../review/margin.ts';
-import type { Appraisal } from '../choice/appraisal.ts';
+import type { Drives, PurchaseLine, SpecifiedServer } from '../../review/purchase-result.ts';
 import type { Quote } from '../machine.ts';
-import type { Drives, PurchaseLine } from '../purchase-result.ts';
-import { measureNeeds, type Needs } from './needs.ts';
-import type { Specified } from './server.ts';
+import { measureNeeds, type Needs, type Sized } from './needs.ts';
 
 /** The estimate of the design on the user's machine, and what the user has said of its drives. */
 interface Quoted {
-  readonly found: Appraisal;
+  readonly found: Sized;
   readonly stated: Quote | undefined;
 }
 
 type Checks = Readonly<Record<string, PurchaseLine['quote'] | false>>;
 
 export function listServerLines(
-  { server, chosen }: Specified,
+  { server, chosen }: { server: SpecifiedServer; chosen: Sized },
   quote: Quoted | null,
   days: number,
 ): PurchaseLine[] {
-  const { need, scenario } = chosen;
+  const { need, busiest } = chosen;
   const { drives } = server;
   const needs = measureNeeds(chosen, days);
-  const members = need.outline.topology.members;
+  const members = busiest.servers.map(({ member }) => member);
   const primaries = members.filter(({ role }) => role === 'primary').length;
-  const standbys = counted(scenario.servers.size - primaries, 'standby').replace(/^0/, 'no');
+  const standbys = counted(members.length - primaries, 'standby').replace(/^0/, 'no');
   const sites = counted(new Set(members.map(({ zone }) => zone)).size, 'site');
   const limit = need.leastIops
     ? 'slower drives stall on write-back'
@@ -114,7 +112,7 @@ function checkQuote({ found, stated }: Quoted, days: number): Checks {
   };
 }
 
-function explainCpu({ need, machine }: Appraisal, { cpu }: Needs): string {
+function explainCpu({ need, machine }: Sized, { cpu }: Needs): string {
   const [peak] = need.demands.peaks;
   const load = loadOf(peak);
   const each = significant((1000 * perSecondOf(peak, (kind) => kind.cpu.seconds)) / load, 2);
@@ -130,7 +128,7 @@ function explainCpu({ need, machine }: Appraisal, { cpu }: Needs): string {
   return `${formatWhole(load)}/s of ${each} ms use ${busy}; ${bound}`;
 }
 
-function explainMemory({ need: { current }, busiest }: Appraisal): string {
+function explainMemory({ need: { current }, busiest }: Sized): string {
   const { workingSet, dataBytes } = current;
   const kept = keptMemoryBytes(current);
   const hits = `${formatPercent(busiest.hitRatio, 1)} cache hits`;
@@ -139,7 +137,7 @@ function explainMemory({ need: { current }, busiest }: Appraisal): string {
   return `${cached}${todays}; buy 4 GB a core`;
 }
 
-function explainSpace({ need: { current, growthDays } }: Appraisal, { diskBytes }: Needs): string {
+function explainSpace({ need: { current, growthDays } }: Sized, { diskBytes }: Needs): string {
   const [all, data, wal] = [diskBytes, current.dataBytes, current.walBytes].map(formatBytes);
   const hasInserts = growthDays * current.bytesPerDay > 0;
   const inserts = hasInserts ? `${counted(growthDays, 'day')} of inserts, ` : '';

@@ -15,21 +15,14 @@ import { GIB, MIB } from '../../../hardware/sizes.ts';
 import { writeSize } from '../../../scenario/units.ts';
 import { CACHED_SHARE } from '../../choose/common/suitability.ts';
 import type { Current } from '../../choose/current.ts';
+import type { Drives, SpecifiedServer } from '../../review/purchase-result.ts';
 import type { Parts } from '../candidates.ts';
-import {
-  type Appraisal,
-  appraise,
-  type Need,
-  needOf,
-  type Priced,
-  priced,
-} from '../choice/appraisal.ts';
+import { appraise, type Need, needOf, type Priced, priced } from '../choice/appraisal.ts';
 import { chooseOffer } from '../choice/choose.ts';
 import type { Maker } from '../choice/confirm.ts';
 import type { Context } from '../choice/entries.ts';
 import { outlineOf } from '../choice/outline.ts';
-import type { Drives, SpecifiedServer } from '../purchase-result.ts';
-import { measureNeeds, type Needs, roundUpTo } from './needs.ts';
+import { measureNeeds, type Needs, roundUpTo, type Sized } from './needs.ts';
 import { periodOf } from './period.ts';
 
 /** A server to buy, and the estimate of the design on it. */
@@ -71,11 +64,11 @@ export async function chooseServer(need: Need, context: Context): Promise<Priced
 }
 
 /** Gives a listed server the drives and the network that its estimate needs. */
-export function specifyServer(found: Appraisal, context: Context): SpecifiedServer {
-  const needs = measureNeeds(found, periodOf(context).days);
+export function specifyServer(found: Sized, days: number): SpecifiedServer {
+  const needs = measureNeeds(found, days);
   const { disk: margin } = found.need.margin;
   return {
-    count: found.need.outline.run.scenario.servers.size,
+    count: found.busiest.servers.length,
     cpu: OWN_CPU,
     cores: found.machine.cores,
     memoryBytes: found.machine.memoryBytes,
@@ -85,12 +78,18 @@ export function specifyServer(found: Appraisal, context: Context): SpecifiedServ
   };
 }
 
+/** Whether a server's drives have the space and the endurance, which even the most may lack. */
+export function holdsData({ drives }: SpecifiedServer, found: Sized, days: number): boolean {
+  const { diskBytes, ratedBytesPerDay } = measureNeeds(found, days);
+  return drives.usableBytes >= diskBytes && drives.dwpd * drives.usableBytes >= ratedBytesPerDay;
+}
+
 /** Builds listed servers to their specifications. */
 export function serverMaker(context: Context): Maker {
   return {
-    specify: (need, offer) => specifyServer(appraise(need, offer), context),
+    specify: (need, offer) => specifyServer(appraise(need, offer), periodOf(context).days),
     build(listed) {
-      const server = specifyServer(listed, context);
+      const server = specifyServer(listed, periodOf(context).days);
       const hosting = ownHosting(writeHardware(server, server.drives.usableBytes));
       return appraiseOn(hosting, listed.need, context);
     },

@@ -8,12 +8,18 @@ import { counted, formatBytes, significant } from '../../../kernel/format.ts';
 import { toSeconds } from '../../../kernel/time.ts';
 import type { Scenario } from '../../../scenario/model.ts';
 import { roundTripSeconds } from '../../../scenario/resolve/network.ts';
+import type { BillEstimate } from '../../estimate/bill.ts';
 import { sumOf } from '../../estimate/demand.ts';
 import { serverNamed } from '../../estimate/topology.ts';
-import type { Priced } from '../choice/appraisal.ts';
-import type { PurchaseLine } from '../purchase-result.ts';
-import { DAY_SECONDS, measureNeeds, roundUpTo } from './needs.ts';
+import type { PurchaseLine } from '../../review/purchase-result.ts';
+import type { DesignOffer } from '../choice/roles.ts';
+import { DAY_SECONDS, measureNeeds, roundUpTo, type Sized } from './needs.ts';
 import { formatBandwidth } from './server-lines.ts';
+
+interface Billed extends Sized {
+  readonly bill: Pick<BillEstimate, 'items'>;
+  readonly offer?: DesignOffer;
+}
 
 /** The small cluster of etcd's "Hardware recommendations". */
 const DCS_HOST = '2 cores, 8 GB, SSD';
@@ -29,7 +35,7 @@ const SMALL_ROLES = [
   ['cache', 'caches', 'the memory of the cached rows'],
 ] as const;
 
-export function listSupportLines(chosen: Priced, days: number): PurchaseLine[] {
+export function listSupportLines(chosen: Billed, days: number): PurchaseLine[] {
   return [
     ...listDcs(chosen),
     ...listSmallHosts(chosen),
@@ -38,7 +44,7 @@ export function listSupportLines(chosen: Priced, days: number): PurchaseLine[] {
   ];
 }
 
-function listDcs({ scenario, bill }: Priced): PurchaseLine[] {
+function listDcs({ scenario, bill }: Billed): PurchaseLine[] {
   const { store, servers } = scenario;
   if (store === null) {
     const isBilled = bill.items.some(({ priceKey }) => priceKey === GENERAL_PRICES.managerHost.key);
@@ -76,20 +82,20 @@ function describeControlPlane({ network }: Scenario): PurchaseLine {
   };
 }
 
-function listSmallHosts({ scenario, bill, offer }: Priced): PurchaseLine[] {
+function listSmallHosts({ scenario, bill, offer }: Billed): PurchaseLine[] {
   return SMALL_ROLES.flatMap(([role, item, determinedBy]) => {
     const billed = bill.items.filter(({ category }) => category === item);
     const hosts = [...new Set(billed.map(({ subject }) => subject))];
     if (hosts.length === 0) return [];
     const machine = scenario.hosts.get(hosts[0]!)?.machine ?? SMALL_HOST;
-    const processes = (role === 'pooler' && offer.pooler?.processes) || 0;
+    const processes = (role === 'pooler' && offer?.pooler?.processes) || 0;
     const memory = formatBytes(Math.max(SMALL_HOST.memoryBytes, machine.memoryBytes));
     const buy = `${hosts.length} × ${Math.max(machine.cores, processes)} cores, ${memory}`;
     return { role, item, buy, determinedBy };
   });
 }
 
-function listBackups({ scenario, bill, need }: Priced): PurchaseLine[] {
+function listBackups({ scenario, bill, need }: Billed): PurchaseLine[] {
   const [policy] = scenario.backups.values();
   const stored = bill.items.filter(
     (each) => each.category === 'backups' && each.unit === 'GiB-month',
@@ -121,12 +127,16 @@ function listBackups({ scenario, bill, need }: Priced): PurchaseLine[] {
 }
 
 /** Returns the bandwidth between the sites of the servers, and their round trips. */
-function listLinks(chosen: Priced, days: number): PurchaseLine[] {
+function listLinks(chosen: Billed, days: number): PurchaseLine[] {
   const { scenario, need } = chosen;
-  const links = need.outline.topology.members.flatMap(({ zone, primary, isSynchronous }) => {
-    const from = serverNamed(scenario, primary).zone;
-    return from === zone ? [] : { isSynchronous, seconds: roundTripSeconds(scenario, from, zone) };
-  });
+  const links = chosen.busiest.situation.topology.members.flatMap(
+    ({ zone, primary, isSynchronous }) => {
+      const from = serverNamed(scenario, primary).zone;
+      return from === zone
+        ? []
+        : { isSynchronous, seconds: roundTripSeconds(scenario, from, zone) };
+    },
+  );
   if (links.length === 0) return [];
   const wal = 8 * links.length * measureNeeds(chosen, days).walBytesPerSecond;
   const dataBytes = need.current.dataBytes + need.growthDays * need.current.bytesPerDay;

@@ -22,7 +22,7 @@ export async function reviewDesigns(
   const { comparison, shown, basis } = await examineDesigns(reference, simulator, sizing, true);
   const period = periodOf({ wishes: options, basis });
   const all: Reviewed[] = [];
-  for (const { name, summary, reason, warningDetails } of comparison.designs) {
+  for (const { name, summary, reason, warningDetails, purchase } of comparison.designs) {
     const examined = shown.find((each) => each.name === name)?.examined;
     const run = examined ? await wholeRunOf(examined, basis, simulator) : reason;
     const named = { name, summary, seed, kind: 'design' } as const;
@@ -46,7 +46,10 @@ export async function reviewDesigns(
       ({ code }) => code === 'ignored-key' || !ofRuns.includes(code),
     );
     const warnings = [...ofSizing, ...review.warningDetails];
-    all.push({ run, review: { ...review, warningDetails: warnings } });
+    all.push({
+      run,
+      review: { ...review, ...(purchase && { purchase }), warningDetails: warnings },
+    });
   }
   return all;
 }

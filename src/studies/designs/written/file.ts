@@ -7,6 +7,7 @@ import { openEntryOf } from '../../choose/open/entry.ts';
 import type { Reviewed, WrittenOptions } from '../../review/as-written.ts';
 import { reviewAsWritten } from '../../review/as-written.ts';
 import { CannotStudy, type Simulator } from '../../simulator.ts';
+import { specifyPurchase } from './purchase.ts';
 
 const NOT_CHOSEN = 'choosing a machine takes many runs; leave out --estimate';
 
@@ -19,7 +20,10 @@ export async function reviewFile(
   if (options.depth === 'screen' && openEntryOf(given) !== null)
     throw new CannotStudy([given.locate({ path: ['size', 'hardware'], why: NOT_CHOSEN })]);
   const { run, choice } = await chooseOpenHardware(given, simulator, options);
-  const review = await reviewAsWritten(run, simulator, options);
+  const review = await reviewAsWritten(run, simulator, {
+    ...options,
+    purchaseFor: (evidence) => specifyPurchase(evidence, options.period),
+  });
   const figures = { ...review.figures, ...(choice && { openHardware: choice }) };
   return { run, review: { ...review, figures } };
 }

@@ -59,14 +59,14 @@ function listStocks({ run, peaks: [peak], data }: Baseline, period: Period): Sto
     };
     const machine = machineOf(scenario, server.name);
     if (hasTablesOnDisk(scenario, server))
-      return hasKnownSize(run, machine) ? diskSpaceOf(server.name, own, machine, period) : [];
+      return statesSize(run, machine) ? diskSpaceOf(server.name, own, machine, period) : [];
     const service = serviceOf(scenario, server);
     return service ? storageOf(server.name, own, hostingOf(service.name), period) : [];
   });
 }
 
-/** A disk's default size says nothing about the user's disk. */
-function hasKnownSize({ values }: Run, { name, disk, instance }: Machine): boolean {
+/** Whether a file or an instance type gives the size of a disk, which otherwise is a default. */
+export function statesSize({ values }: Run, { name, disk, instance }: Machine): boolean {
   const stated = entriesAt(values, 'hardware').find(([each]) => each === name)?.[1]['disk'];
   return (isMap(stated) && 'size' in stated) || disk.sizeBytes === instance?.local?.bytes;
 }

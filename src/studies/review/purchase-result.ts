@@ -1,6 +1,6 @@
-/** The specification of a design on the user's own hardware, as plain data. */
+/** The specification of a topology on the user's own hardware, as plain data. */
 
-import type { FirstLimit } from '../review/result.ts';
+import type { FirstLimit } from './result.ts';
 
 export interface Purchase {
   /** The period of the growth and of the comparison with renting. */
@@ -18,13 +18,16 @@ export interface Purchase {
   readonly lines: readonly PurchaseLine[];
   /** Whether the user's machine passes every line that it states; null without a quote. */
   readonly quotePasses: boolean | null;
-  /** The first resource to run out, of the quote if there is one, or else of `server`. */
+  /**
+   * The first resource to run out, of the quote if there is one, or else of `server`.
+   * A file has it only in its figures.
+   */
   readonly firstLimit?: FirstLimit & {
     readonly daysOfMargin: number | null;
     readonly daysUntilFull: number | null;
   };
-  /** Null if no cloud machine carries the load with the margin. */
-  readonly renting: Renting | null;
+  /** Null if no cloud machine carries the load with the margin. A file has none. */
+  readonly renting?: Renting | null;
 }
 
 export interface SpecifiedServer {
