@@ -1,7 +1,7 @@
 /** What a review says runs out first, against runs at the load that it names. */
 import { describe, expect, test } from 'vitest';
 import { loadScenario } from '../../src/index.ts';
-import { capacityOf } from '../../src/studies/capacity/capacity.ts';
+import { findCapacity } from '../../src/studies/capacity/capacity.ts';
 import { reviewFile } from '../../src/studies/designs/written/file.ts';
 import { conductOne } from '../../src/studies/experiments/executor.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
@@ -17,10 +17,7 @@ interface File {
 
 function loaded({ app, others, scale = 10, ...sections }: File, rate: number) {
   const own = { count: 50, run: 'select-only', ...app, rate: `${Math.round(rate)}/s` };
-  const workload = {
-    ...(!('builtin' in own) && { pgbench: { scale } }),
-    clients: { app: own, ...others },
-  };
+  const workload = { pgbench: { scale }, clients: { app: own, ...others } };
   const result = loadScenario(JSON.stringify({ servers: { pg1: {} }, ...sections, workload }));
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
   return result.runs[0];
@@ -42,11 +39,11 @@ async function busiestAt(file: File, rate: number) {
 
 const writes = { run: 'simple-update' };
 const network = { zones: { a: 'east', b: 'west' }, rtt: { 'east~west': '20ms' } };
-const SLOW_CPU = { hardware: { db: { cores: 2, speed: 0.1 } } };
+const ONE_CORE = { hardware: { db: { cores: 1 } } };
 
 describe('a run a little below the named load has that resource nearly full', () => {
   test.each<[string, string, number, File]>([
-    ['CPU', 'pg1 CPU', 800, SLOW_CPU],
+    ['CPU', 'pg1 CPU', 4000, ONE_CORE],
     ['CPU', 'pg1 CPU', 1000, { hardware: { db: { instance: 'm6i.large' } }, app: writes }],
     [
       'disk I/O',
@@ -89,7 +86,9 @@ describe('a run a little below the named load has that resource nearly full', ()
       {
         network,
         servers: { pg1: { zone: 'a' } },
-        pgbouncer: { main: { zone: 'b', pool_mode: 'transaction', default_pool_size: 10 } },
+        pgbouncer: {
+          main: { server: 'pg1', zone: 'b', pool_mode: 'transaction', default_pool_size: 10 },
+        },
         app: { zone: 'b', connect: 'pgbouncer.main' },
       },
     ],
@@ -105,18 +104,22 @@ describe('a run a little below the named load has that resource nearly full', ()
 });
 
 test('`capacity` finds a load between the margin and the limit of a CPU', async () => {
-  const file = { ...SLOW_CPU, slo: ['latency.p99 < 200ms'] };
-  const { load, margin } = await limitOf(file, 800);
-  const { capacity } = await capacityOf(loaded(file, 800), localSimulator(), {});
-  expect(capacity.tps / load).toBeGreaterThan(0.85);
-  expect(capacity.tps / load).toBeLessThan(1.05);
+  const file = { ...ONE_CORE, slo: ['latency.p99 < 50ms'] };
+  const { load, margin } = await limitOf(file, 4000);
+  const found = await findCapacity(localSimulator(), [{ run: loaded(file, 4000), seed: 1 }], {
+    transactions: 1000,
+    resolution: 0.05,
+  });
+  const [{ capacity }] = found.variants;
+  expect(capacity.load / load).toBeGreaterThan(0.85);
+  expect(capacity.load / load).toBeLessThan(1.05);
   expect((await busiestAt(file, margin.load)).utilization).toBeCloseTo(0.5, 1);
 });
 
 test('a server that is saturated at the end of the period has the day of its limit', async () => {
-  const today = (await busiestAt(SLOW_CPU, 2600)).utilization;
+  const today = (await busiestAt(ONE_CORE, 11_000)).utilization;
   const scaleOn = (day: number) => ({ load: 1.3 ** (day / 365 - 3), data: 1 });
-  const end = await reviewed(SLOW_CPU, 2600 * 1.3 ** 3, { period: { days: 3 * 365, scaleOn } });
+  const end = await reviewed(ONE_CORE, 11_000 * 1.3 ** 3, { period: { days: 3 * 365, scaleOn } });
   const { resource, utilization, days, margin } = end.figures.firstLimit;
 
   expect([end.status, resource, margin.days]).toEqual(['overloaded', 'CPU', 0]);
@@ -127,7 +130,6 @@ test('a server that is saturated at the end of the period has the day of its lim
 describe('disk space', () => {
   const withDisk = (disk: object) => ({
     hardware: { db: { instance: 'db.m7g.large', disk: { kind: 'gp3', ...disk } } },
-    rds: {},
     app: writes,
   });
 
@@ -150,40 +152,40 @@ describe('disk space', () => {
   });
 });
 
-describe('the limit of a CPU is hardly changed by', () => {
-  const idle = { idle: { count: 45, rate: '1/min', run: 'select-only' } };
+test('idle connections are no limit', async () => {
+  const others = { idle: { count: 45, rate: '1/min', run: 'select-only' } };
+  const alone = await limitOf(ONE_CORE, 4000);
+  const beside = await limitOf({ ...ONE_CORE, others }, 4000);
+  expect(beside.resource).toBe('CPU');
+  expect(beside.load / alone.load).toBeCloseTo(1, 1);
+});
 
-  test('idle connections', async () => {
-    const [alone, beside] = [
-      await limitOf(SLOW_CPU, 800),
-      await limitOf({ ...SLOW_CPU, others: idle }, 800),
-    ];
-    expect(beside.resource).toBe('CPU');
-    expect(beside.load / alone.load).toBeCloseTo(1, 1);
+test('a compute that autoscales is full only at its largest size', async () => {
+  const from = (min: number) => ({
+    neon: { pg1: { compute_units: { min, max: 4 } } },
+    app: { count: 30 },
   });
-
-  test('the least size of a compute that autoscales', async () => {
-    const from = (min: number) =>
-      limitOf({ neon: { pg1: { compute_units: { min, max: 4 } } } }, 2000);
-    const [small, large] = [await from(0.25), await from(4)];
-    expect(small.resource).toBe('CPU');
-    expect(small.load / large.load).toBeCloseTo(1, 1);
-  });
+  const { resource, load } = await limitOf(from(1), 4000);
+  const { name, utilization } = await busiestAt(from(4), 0.85 * load);
+  expect([resource, name]).toEqual(['CPU', 'pg1 CPU']);
+  // The least size alone would give under 0.25. One core works less efficiently, so this errs low.
+  expect(utilization).toBeGreaterThan(0.5);
+  expect(utilization).toBeLessThan(0.98);
 });
 
 describe('own hardware in a file', () => {
   const on = (cores: number) => ({
     hardware: { db: { cores, memory: '32GB', price: 200 }, rented: { instance: 'm7g.large' } },
     servers: { pg1: { hardware: 'db' }, pg2: { standby_of: 'pg1', hardware: 'rented' } },
-    app: { builtin: 'web', data: '10GB', run: undefined, count: undefined },
+    app: { count: 90 },
   });
 
   test('gets the fewest cores on which a run has the margin', async () => {
-    const { server, lines, quotePasses } = (await reviewed(on(4), 1500)).purchase;
+    const { server, lines, quotePasses } = (await reviewed(on(6), 90_000)).purchase;
     const failed = lines.filter(({ quote }) => quote?.passes === false).map(({ item }) => item);
     expect([server.count, server.cores, quotePasses, failed]).toEqual([1, 16, false, ['CPU']]);
 
-    const [fewer, bought] = [await reviewed(on(8), 1500), await reviewed(on(16), 1500)];
+    const [fewer, bought] = [await reviewed(on(8), 90_000), await reviewed(on(16), 90_000)];
     expect(fewer.figures.machines[0].cpuUtilization).toBeGreaterThan(0.5);
     expect(bought.figures.machines[0].cpuUtilization).toBeLessThan(0.5);
     expect(bought.purchase.quotePasses).toBe(true);

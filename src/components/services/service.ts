@@ -3,6 +3,7 @@
 import type { Price } from '../../hardware/presets/prices.ts';
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Charge } from '../../measure/charges.ts';
+import type { Reading } from '../../measure/reading.ts';
 import type { HostSpec, Scenario, Server } from '../../scenario/model.ts';
 import type { ServiceRules } from '../../scenario/service-rules.ts';
 import type { BackupTerms } from '../backup/terms.ts';
@@ -50,6 +51,8 @@ export interface ServiceTerms extends ServiceRules {
   sla?(scenario: Scenario): Sla | null;
   /** Returns the range within which it resizes a server; null if that has one size. */
   sizes?(server: Server, scenario: Scenario): Sizes | null;
+  /** Returns the mean size at which a server has run, as a share of its largest; default 1. */
+  shareOfLargest?(server: Server, scenario: Scenario, metrics: Reading): number;
   /** The descriptions of it that can be imported, in whose terms a drill gives its remedies. */
   readonly formats?: readonly Format[];
   /** Set if it does not enlarge a disk that fills with WAL. */

@@ -39,6 +39,10 @@ export const neon: Service<{ storage: typeof neonStorage; component: typeof neon
     },
   ],
   patchRate: { perYear: [26, 52, 52], source: 'typically weekly (Neon documentation, "Updates")' },
+  shareOfLargest({ name }, { neon }, metrics) {
+    const most = neon.get(name)?.units?.max;
+    return most ? (metrics.value(`neon.${name}.compute_units.mean`) ?? most) / most : 1;
+  },
   sla: (scenario) =>
     planOf(scenario) === 'scale'
       ? { availability: 0.9995, source: 'Neon Service Level Agreement' }

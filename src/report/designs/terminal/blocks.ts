@@ -113,11 +113,12 @@ export function mainTable(
 }
 
 /** Says what runs out first: in sentences for one design, and in a table for several. */
-export function limitBlock(designs: readonly BuiltDesign[], style: Style): Block {
+export function limitBlock(all: readonly BuiltDesign[], style: Style): Block {
+  const designs = all.filter(({ figures }) => figures.firstLimit);
   const [only, second] = designs;
   if (second) return fitted(limitRows(designs), style);
   const text = limitSentences(only?.figures.firstLimit).join(' ');
-  return only && text ? paragraphs([`${only.name}: ${text}`], style) : [];
+  return only ? paragraphs([`${only.name}: ${text}`], style) : [];
 }
 
 export function machineBlock(design: BuiltDesign, style: Style): Block {

@@ -1,6 +1,6 @@
 /** Tells how the use of each resource follows the load, from the estimate and the run of a peak. */
 
-import { autoscales } from '../../../components/wiring/catalog.ts';
+import { SERVICES } from '../../../components/services/catalog.ts';
 import { read } from '../../../measure/reading.ts';
 import { droppedShareOf } from '../../../measure/utilization/overload.ts';
 import { groupLoads, isLock, SATURATED } from '../../../measure/utilization/resources.ts';
@@ -15,7 +15,7 @@ import {
   reestimated,
   resourcesOf,
 } from '../../estimate/estimate.ts';
-import { shareOn } from '../../estimate/topology.ts';
+import { serverNamed, shareOn } from '../../estimate/topology.ts';
 import type { Sample } from '../../simulator.ts';
 import { unsustained } from '../../verdicts/overload.ts';
 import {
@@ -64,7 +64,7 @@ function withoutJobs({ situation: { demand, scenario } }: Estimate): Transaction
  */
 export function listGauges(peak: PeakEvidence, margin: Margin): Gauge[] {
   const { window, isCorrected = false } = peak;
-  const isDisturbed = window !== undefined && !isCorrected && isMisleading(window);
+  const isDisturbed = window !== undefined && !isCorrected && hasBusyJob(window);
   const { demand, topology, scenario } = peak.offered.situation;
   const offered = isDisturbed ? estimate(demand, topology, scenario) : peak.offered;
   const estimateAt = scalerOf(offered);
@@ -76,7 +76,9 @@ export function listGauges(peak: PeakEvidence, margin: Margin): Gauge[] {
     const done = window ? completedShare(offered, window, server) : 1;
     const scaleOf = (kind: Resource['kind']): number => {
       if (!window || isDisturbed || (isCorrected && (kind === 'cpu' || kind === 'disk'))) return 1;
-      const { name, utilization = 0 } = listAt(done, 1).findLast((r) => r.kind === kind) ?? {};
+      // At its largest size, a CPU is as busy at a proportionally higher load.
+      const load = kind === 'cpu' ? done / shareOfLargest(window, server) : done;
+      const { name, utilization = 0 } = listAt(load, 1).findLast((r) => r.kind === kind) ?? {};
       const used = measured.find((each) => each.name === name)?.utilization ?? 0;
       const isTelling = utilization > 0 && Math.max(used, utilization) > TELLING_UTILIZATION;
       return isTelling ? used / utilization : 1;
@@ -91,8 +93,10 @@ export function listGauges(peak: PeakEvidence, margin: Margin): Gauge[] {
 
   const names = new Set(estimateAt(1, 1).flatMap((own) => own.map(({ name }) => name)));
   const all = window ? measured : offered.resources.map((each) => ({ ...each, subject: '' }));
+  const isShrunk = window && topology.members.some(({ name }) => shareOfLargest(window, name) < 1);
+  const areWaitsUsual = !isDisturbed && !isShrunk;
   const others = all
-    .filter((each) => !names.has(each.name) && (!isDisturbed || isDevice(each)))
+    .filter((each) => !names.has(each.name) && (areWaitsUsual || isDevice(each)))
     .map((each): Gauge => {
       const done = window ? completedShare(offered, window, each.subject) : 1;
       return { ...describe(each, margin), useAt: (load) => (each.utilization * load) / done };
@@ -157,9 +161,11 @@ function busyPart(connections: Resource, { run, result }: Sample): Resource {
   return { ...connections, utilization: busy / most };
 }
 
-/** Whether a job has kept the servers busy, or they have run below the size that they scale to. */
-function isMisleading(window: Sample): boolean {
-  return autoscales(window.run.values) || hasBusyJob(window);
+/** Returns the size at which a server has run, as a share of the size that it can scale to. */
+function shareOfLargest({ run: { scenario }, result }: Sample, name: string): number {
+  const [server, metrics] = [serverNamed(scenario, name), read(result.metrics)];
+  // A compute can resize itself without its service's storage.
+  return Math.min(...SERVICES.map((each) => each.shareOfLargest?.(server, scenario, metrics) ?? 1));
 }
 
 function hasBusyJob(window: Sample): boolean {
