@@ -148,7 +148,7 @@ function equip(run: Run, servers: readonly string[], instance: string): Scenario
   const disk = { kind: 'nvme', iops: Math.max(...DRIVE_IOPS), bytesPerSecond: null, bytes: null };
   const entries = new Set(servers.map((each) => machineOf(run.scenario, each).name));
   return [...entries].reduce((scenario, name) => {
-    const entry = { name, servers, unsized: servers };
+    const entry = { name, servers, unsized: servers, diskBytes: null };
     return withOfferFor(entry, { ...run, scenario }, SELF_MANAGED, { instance, disk });
   }, run.scenario);
 }
