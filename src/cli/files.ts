@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { sep } from 'node:path';
 import { whileReading } from '../platform/interrupt.ts';
 import { isFile, isFolder, reasonOf } from '../platform/paths.ts';
@@ -11,6 +12,9 @@ const STANDARD_INPUT = 0;
 
 export type Found = { ok: true; source: Source; isDesign?: true } | { ok: false; message: string };
 
+/** The texts of pipes, which can be read only once. */
+const piped = new Map<string, string>();
+
 /** A scenario by its path (`-` is standard input) or by the name of a bundled one. */
 export function findScenario(name: string, folder: string): Found {
   const bundled = bundledScenarios(folder);
@@ -18,7 +22,9 @@ export function findScenario(name: string, folder: string): Found {
   const path = name === '-' || isFile(name) ? name : bundled.get(stem);
   if (path === undefined) return { ok: false, message: notFound(name, [...bundled.keys()]) };
   try {
-    const text = readStream(path === '-' ? STANDARD_INPUT : path);
+    const read = () => readStream(path === '-' ? STANDARD_INPUT : path);
+    const text =
+      path === '-' || !statSync(path).isFile() ? piped.getOrInsertComputed(path, read) : read();
     return { ok: true, source: { file: path, text } };
   } catch (error) {
     return { ok: false, message: `${path}: ${reasonOf(error)}` };

@@ -93,6 +93,32 @@ test('another command passes no limit on a load that only `compare` applies', LO
   expect((await json('compare', file, '--slo', 'latency.p50 < 5s')).status).toBe(0);
 });
 
+test('a variant divides the fitted load, and keeps its own weight', LONG, async () => {
+  const text = (rate, variant) => `hardware: {db: {cores: 1, memory: 2GB, price: 50}}
+servers: {pg1: {}}
+workload: {clients: {app: {builtin: web, data: 1GB${rate}}}}
+compare: {cpu: 50%, availability: off}
+variants: {other: {set: {${variant}}}}`;
+  const questionsOf = async (...parts) =>
+    (await json('compare', saved('varied.yaml', text(...parts)))).designs.map(
+      ({ figures }) => figures.question,
+    );
+  const [one, two] = await questionsOf('', 'workload.clients.more: {builtin: web}');
+  expect(two.load).toBeCloseTo(one.load);
+  const [fitted, light] = await questionsOf(', rate: 40/s', 'workload.clients.app.weight: light');
+  expect(light.cpuSeconds).toBeLessThan(fitted.cpuSeconds / 3);
+
+  const file = saved('varied.yaml', text('', 'compare.growth: 2x/year'));
+  const { status, err } = await pgherdInProcess(['compare', file], BUNDLED);
+  expect([status, err]).toEqual([2, expect.stringMatching(/varied.yaml:5:.*all variants/)]);
+});
+
+test('a load makes arrivals of a closed loop', LONG, async () => {
+  const file = ownFile('clients: {app: {builtin: web, data: 1GB, count: 2}}', 'load: 30/s');
+  const { designs } = await json('compare', file);
+  for (const { figures } of designs) expect(figures.cpuUtilization).toBeLessThan(0.4);
+});
+
 test('a rate that cannot give the measured CPU is refused', LONG, async () => {
   const file = ownFile('clients: {app: {builtin: web, data: 1GB, rate: 600/s}}', 'cpu: 5%');
   const { status, err } = await pgherdInProcess(['compare', file], BUNDLED);

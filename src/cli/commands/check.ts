@@ -83,9 +83,9 @@ async function printVerdict(
   for (const run of runs) {
     for (const problem of await run.refusals()) refusals.add(formatProblem(problem));
   }
-  const first = runs[0]?.run;
+  const [first, ...others] = runs.flatMap(({ run }) => run ?? []);
   if (first && 'compare' in first.written)
-    for (const each of (await import('../compare/question.ts')).problemsInQuestion(first))
+    for (const each of (await import('../compare/question.ts')).problemsInQuestion(first, others))
       refusals.add(each);
   for (const refusal of refusals) io.stderr.write(`${refusal}\n`);
   if (refusals.size > 0) return false;

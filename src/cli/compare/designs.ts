@@ -76,7 +76,7 @@ interface Question {
   readonly io: Io;
 }
 
-/** `typed` is the command line, which a page repeats. */
+/** Answers a question. `typed` is the command line, which a page repeats. */
 export async function designsCommand(
   asking: Asking,
   typed: Pick<Asking, 'files' | 'options'>,

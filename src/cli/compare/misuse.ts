@@ -120,19 +120,17 @@ function misuseAsWritten(
     ...SHARED_OPTIONS,
     ...OF_FILES,
     ...OF_THE_LOAD,
+    'utilization',
     ...(options.designs ? OF_DESIGNS : []),
   ];
   const other = Object.keys(options).find((key) => isGivenIn(options)(key) && !known.includes(key));
   if (other === undefined) return null;
-  const flag =
-    other === 'backups'
-      ? '--no-backups'
-      : INPUTS.some((key) => key === other)
-        ? nameOf(other)
-        : flagOf(other);
+  const isInput = INPUTS.some((key) => key === other);
+  const flag = isInput ? nameOf(other) : flagOf(other === 'backups' ? 'no-backups' : other);
   if (OF_DESIGNS.includes(other))
     return `${flag} changes only designs; add ${nameOf('designs')}, or change the files with --set`;
-  const remedy = INPUTS.some((key) => key === other) ? 'state it in the files' : 'leave it out';
-  const review = options.asWritten ? 'with --as-written' : 'in a review of several files';
+  const remedy = isInput && flag === flagOf(other) ? 'state it in the files' : 'leave it out';
+  const ofOne = options.variant ? 'in a review of variants' : 'with --as-written';
+  const review = options.asWritten ? ofOne : 'in a review of several files';
   return `${flag} does not work ${review}; ${remedy}`;
 }

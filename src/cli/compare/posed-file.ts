@@ -23,7 +23,7 @@ interface Question {
   readonly io: Io;
 }
 
-/** `set` has the changes with which the search has loaded its file. */
+/** Returns the run of a search, whose file was loaded with the changes in `set`. */
 export function contextOf(
   search: Search,
   set: readonly string[],
@@ -52,7 +52,7 @@ export function contextOf(
   return { run, seed, simulator: search.simulator, designs, reload };
 }
 
-/** Throws `CannotStudy`. */
+/** Refuses the inputs that a file cannot take, and applies the rest. Throws `CannotStudy`. */
 export async function poseOn(
   first: FileContext,
   { inputs, options, naming }: Question,

@@ -41,7 +41,7 @@ const BY_FLAGS: Naming = {
   refusalOf: (input, why) => `pgherd: ${flagOf(input)} ${why}`,
 };
 
-/** Returns null if the files are only to be run, and messages if the question is wrong. */
+/** Returns the question, or messages if it is wrong, or null if the files are only to be run. */
 export async function readQuestion(
   files: readonly string[],
   given: DesignsOptions,
@@ -69,7 +69,7 @@ export async function readQuestion(
   if (!whole.ok) return { messages: whole.problems.map(formatProblem) };
   const [run, ...others] = whole.scenario.runs.flatMap((each) => each.run ?? []);
   if (run === undefined) return checked({ files, options: given, naming: BY_FLAGS });
-  const messages = problemsInQuestion(run);
+  const messages = problemsInQuestion(run, others);
   if (messages.length > 0) return { messages };
 
   const section = compareSectionOf(run);
@@ -114,17 +114,24 @@ function sectionIn(text: string): string | undefined {
 function applicableIn(run: Run, given: DesignsOptions): ReturnType<typeof applicationIn> {
   const found = applicationIn(run);
   if (found === null || problemsOf(found.inputs, run).length > 0) return null;
-  const { growth, period } = { ...textsOf(found.inputs), ...given };
-  const hasDays = found.set.some((each) => each.startsWith('size.growth_days='));
-  // The typical application has this value, and lists it as an assumption.
-  const set = found.set.filter((each) => each !== 'size.growth_days=0');
-  if (growth !== undefined || hasDays) return { ...found, set };
-  // Without a stated growth, the data of a file grows by its own inserts.
-  return period === undefined ? { ...found, set: [...found.set, 'size.growth_days=null'] } : null;
+  const { growth, period, cpu, load, cpuTime } = { ...textsOf(found.inputs), ...given };
+  if (cpu !== undefined && load !== undefined && cpuTime !== undefined) return null;
+  const days = found.set.find((each) => each.startsWith('size.growth_days='));
+  const set = found.set.filter((each) => each !== days);
+  // The typical application does not grow by its inserts, and lists that as an assumption.
+  if (growth !== undefined || days === 'size.growth_days=0') return { ...found, set };
+  return period === undefined ? { ...found, set: [...set, days ?? 'size.growth_days=null'] } : null;
 }
 
 /** Returns a located message for each wrong value of the `compare` section. */
-export function problemsInQuestion(run: Run): string[] {
+export function problemsInQuestion(run: Run, variants: readonly Run[]): string[] {
+  const why = "must be the same in all variants; change the clients' own keys, such as `rate`";
+  const asked = ({ written }: Run) => JSON.stringify(written['compare']);
+  const other = variants.find((each) => asked(each) !== asked(run));
+  if (other?.kind === 'variant')
+    return [
+      formatProblem(run.locate({ path: ['variants', other.variant, 'set'], what: 'compare', why })),
+    ];
   const names = compareSectionOf(run)?.designs;
   const designs = names && readDesigns(names.join(','));
   const ofDesigns =

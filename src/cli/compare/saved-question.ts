@@ -1,5 +1,6 @@
 /** Writes the options of a comparison as a scenario, for `--save-question`. */
 
+import { withoutPasswords } from '../../import/secrets.ts';
 import { commented } from '../../report/designs/scenario-text.ts';
 import type { Inputs } from '../../studies/designs/inputs/inputs.ts';
 import { questionFile } from '../../studies/designs/inputs/question-file.ts';
@@ -11,7 +12,7 @@ const KIND = {
   description: 'a saved question',
 };
 
-/** Returns an error message, or null. */
+/** Writes the file if the options ask for it. Returns an error message, or null. */
 export function saveQuestion(inputs: Inputs, options: DesignsOptions): string | null {
   const { saveQuestion: path, designs, slo, seed, set, backups, availability } = options;
   if (path === undefined) return null;
@@ -19,7 +20,7 @@ export function saveQuestion(inputs: Inputs, options: DesignsOptions): string | 
     designs: designs?.length ? designs : undefined,
     slo,
     seed,
-    set,
+    set: set?.map(withoutPasswords),
     ...(backups === false && { backups }),
     ...(availability === false && { availability }),
   });

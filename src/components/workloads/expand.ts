@@ -32,7 +32,7 @@ const RESERVED_CONNECTIONS = 10;
 const FEWEST_SCORED_READS = 0.1;
 const MAX_CONNECTIONS = ['postgresql', 'max_connections'];
 
-/** Without `hasDriver`, the timeouts and the hosts are left to a design. */
+/** Expands every built-in group. Without `hasDriver`, a design gives them timeouts and hosts. */
 export function expandWorkloads(expansion: Expansion, hasDriver = true): void {
   const found = readGroups(expansion);
   if (found === null) return;

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { flag, oneOrMore, optional, section, text } from './values.ts';
 
-/** Each key takes the text of the option with its name, and `compare` and `check` read that. */
+/** The values stay texts here. The readers of the options with the same names check them. */
 export const compareSection = section('compare', {
   designs: optional(
     oneOrMore(text),

@@ -3,19 +3,23 @@
 import { z } from 'zod';
 import { entriesAt, type Values } from '../../../components/wiring/values.ts';
 import { kindOf, leastCpuSeconds } from '../../../components/workloads/catalog.ts';
+import { statesLoad } from '../../../components/workloads/groups.ts';
 import { cpuSecondsAt, cpuSecondsOf } from '../../../components/workloads/weight.ts';
-import { formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
+import { formatNumber, significant } from '../../../kernel/format.ts';
 import { toSeconds } from '../../../kernel/time.ts';
 import { firstPrimaryServer } from '../../../scenario/resolve/servers.ts';
 import { builtInKeys } from '../../../scenario/schema/workload.ts';
-import { writeRoughDuration, writeSize } from '../../../scenario/units.ts';
+import { writeSize } from '../../../scenario/units.ts';
 import type { Run } from '../../../scenario/variants.ts';
+import type { ClientGroup } from '../../../scenario/workload-model.ts';
 import { changesOf, scaleGroup } from '../../baseline/load.ts';
 import { peakRateOf } from '../../baseline/load-profile.ts';
+import { isClosedLoop } from '../../baseline/rates.ts';
 import { sumOf } from '../../estimate/demand.ts';
 import type { Changes } from '../../simulator.ts';
 import type { Application } from '../application.ts';
 import { type Growth, grownBytes, loadFactor, periodOfGrowth, YEAR_DAYS } from '../growth.ts';
+import type { FittedServer } from '../options.ts';
 import { DEFAULT_APPLICATION, LOADS } from '../question.ts';
 import { readServer } from '../server-names.ts';
 import { deriveFromServer, MOST_CPU_SECONDS } from '../today/derivation.ts';
@@ -27,18 +31,26 @@ import {
   meanShareOf,
   todaysServerOf,
 } from './inputs.ts';
-import { describeMisfit, fitToCpu } from './measured-cpu.ts';
+import { describeFit, describeMisfit, fitByRuns, type Unknown } from './measured-cpu.ts';
 import type { FileContext, PosedFile } from './scenario-inputs.ts';
 
 /** How the workload differs from what is written. It applies alike to every compared file. */
 interface Fitted {
-  /** The factor on all rates, and a further one on those that the file leaves open. */
-  readonly load: number;
-  readonly openLoad: number;
+  /** The run that was fitted. Another keeps a weight or a working set that differs from its. */
+  readonly first: Run;
+  /** The transactions per second at the peak, of all groups or of those without a `rate`. */
+  readonly load?: number | undefined;
+  readonly openLoad?: number | undefined;
   readonly cpuSeconds?: number | undefined;
   readonly workingSet?: number | undefined;
   readonly connections?: number | undefined;
   readonly grown?: { readonly growth: Growth; readonly days: number } | undefined;
+}
+
+interface Found {
+  readonly fitted: Fitted;
+  readonly notes: readonly string[];
+  readonly today?: FittedServer | undefined;
 }
 
 const groupKeys = z.object(builtInKeys);
@@ -50,71 +62,27 @@ export function builtInGroupsOf({ written }: Pick<Run, 'written'>): [string, Val
   );
 }
 
-/** Throws `CannotStudy`. */
+/** Whether the inputs can be applied to the keys of a file's built-in workload. */
+export function hasBuiltInLoad(run: Run, { cpu }: Inputs): boolean {
+  if (builtInGroupsOf(run).length === 0) return false;
+  // Only a run shows the load of a closed loop.
+  if ([...run.scenario.workload.clients.values()].some(isClosedLoop)) return false;
+  // A measured CPU scales the rates of a file that states its weight too, like those of any other.
+  return cpu === undefined || openGroupsOf(run).length > 0 || !applicationOf(run).cpuSeconds;
+}
+
+/** Fits the workload to today's figures, and lets it grow. Throws `CannotStudy`. */
 export async function poseBuiltIn(inputs: Inputs, file: FileContext): Promise<Checked<PosedFile>> {
-  const { run, reload, designs } = file;
-  const { cpu, growth, period: days = YEAR_DAYS, connections } = inputs;
-  const written = applicationOf(run);
-  const isOpen =
-    inputs.load === undefined && builtInGroupsOf(run).some(([, each]) => isOpenIn(each));
-  let fitted: Fitted = {
-    load: (inputs.load ?? written.load) / written.load,
-    openLoad: 1,
-    connections,
-  };
-  const notes: string[] = [];
+  const { run, reload } = file;
+  const { growth, period: days = YEAR_DAYS, load, connections } = inputs;
+  const given = { first: run, load, connections, openLoad: openLoadOf(run) };
+  const onServer = await fitToServer(inputs, file, given);
+  const found = onServer.ok ? await fitToOwnServers(inputs, file, onServer.value) : onServer;
+  if (!found.ok) return found;
+  const { fitted, notes } = found.value;
 
-  const server = inputs.server ?? (inputs.iops === undefined ? undefined : ownServerOf(run));
-  const load = isOpen ? undefined : written.load * fitted.load;
-  const measured = todaysServerOf(
-    { ...inputs, ...(server && { server }), load } as Inputs,
-    designs,
-  );
-  const derived =
-    measured &&
-    (await checkedDerivation(
-      deriveFromServer({ ...written, load: load ?? written.load }, measured),
-    ));
-  if (derived && !derived.ok) return derived;
-  if (derived) {
-    const { today, cpuSeconds, workingSet } = derived.value;
-    fitted = {
-      ...fitted,
-      cpuSeconds,
-      workingSet,
-      openLoad: isOpen ? today.load / written.load : 1,
-    };
-    notes.push(...derived.value.notes.slice(inputs.server ? 0 : -1));
-  }
-
-  if (cpu !== undefined && inputs.server === undefined) {
-    const base = fitted;
-    const withValue = (value: number): Fitted =>
-      isOpen ? { ...base, openLoad: value } : { ...base, cpuSeconds: value };
-    const unknown = {
-      first: isOpen ? base.openLoad : (base.cpuSeconds ?? cpuSecondsOf(written)),
-      range: isOpen
-        ? ([LOADS[0] / written.load, LOADS[1] / written.load] as const)
-        : ([leastCpuSeconds(written), MOST_CPU_SECONDS] as const),
-      runWith: (value: number) => reload(changesFor(run, withValue(value))),
-    };
-    const fit = await fitToCpu(cpu, unknown, file.simulator, file.seed);
-    const misfit = describeMisfit(cpu, fit);
-    const remedy = isOpen
-      ? 'check the hardware'
-      : 'check `rate`, or leave it out to have it fitted';
-    if (misfit !== null) return { ok: false, problems: { cpu: `${misfit}; ${remedy}` } };
-    fitted = withValue(fit.value);
-    const found = isOpen
-      ? `today's peak is taken to be ${formatNumber(significant(await peakWith(fitted), 3))}/s`
-      : `a transaction is taken to need ${writeRoughDuration(fit.value)} of CPU time`;
-    notes.unshift(`Since ${fit.name} is ${formatPercent(cpu)} busy, ${found}.`);
-  }
-
-  async function peakWith(each: Fitted): Promise<number> {
-    return peakRateOf((await reload(changesFor(run, each))).scenario);
-  }
-  const today = { ...written, load: await peakWith(fitted) };
+  const { scenario } = await reload(changesFor(run, fitted));
+  const today = { ...applicationOf(run), load: peakRateOf(scenario) };
   const share = meanShareOf(inputs, today.load);
   if (!share.ok) return share;
   const later = {
@@ -128,7 +96,7 @@ export async function poseBuiltIn(inputs: Inputs, file: FileContext): Promise<Ch
   }
   const all = { ...fitted, grown: growth && { growth, days } };
   const value: PosedFile = {
-    ...(derived && inputs.server && { today: derived.value.today }),
+    ...(found.value.today && { today: found.value.today }),
     grown: growth && periodOfGrowth(growth, days, later.dataBytes),
     meanLoad: share.value && share.value * later.load,
     derivations: growth ? [...notes, growthNote(growth, days, today, later)] : notes,
@@ -137,8 +105,73 @@ export async function poseBuiltIn(inputs: Inputs, file: FileContext): Promise<Ch
   return { ok: true, value };
 }
 
-function isOpenIn(group: Values): boolean {
-  return !['rate', 'count', 'every', 'at'].some((key) => key in group);
+/** Estimates the workload from a named server, or its working set from the file's primary. */
+async function fitToServer(
+  inputs: Inputs,
+  file: FileContext,
+  given: Fitted,
+): Promise<Checked<Found>> {
+  const { run, designs } = file;
+  const written = applicationOf(run);
+  const server = inputs.server ?? (inputs.iops === undefined ? undefined : ownServerOf(run));
+  const isOpen = hasOpenLoad(given);
+  const load = inputs.load ?? written.load;
+  const figures = { ...inputs, ...(server && { server }), ...(!isOpen && { load }) };
+  const measured = todaysServerOf(figures, designs);
+  if (measured === null) return { ok: true, value: { fitted: given, notes: [] } };
+  const derived = await checkedDerivation(deriveFromServer({ ...written, load }, measured));
+  if (!derived.ok) return derived;
+
+  const { today, cpuSeconds, workingSet, notes } = derived.value;
+  const openLoad = today.load - (written.load - openLoadOf(run));
+  if (isOpen && openLoad <= 0) {
+    const why = `means ${formatNumber(today.load)}/s, but the stated rates are more; lower them`;
+    return { ok: false, problems: { cpu: why } };
+  }
+  const fitted = { ...given, cpuSeconds, workingSet, ...(isOpen && { openLoad }) };
+  const value = inputs.server ? { fitted, notes, today } : { fitted, notes: notes.slice(-1) };
+  return { ok: true, value };
+}
+
+/** Finds by runs the open load, or else the weight, that gives the file's servers today's CPU. */
+async function fitToOwnServers(
+  { cpu, server }: Inputs,
+  { run, reload, simulator, seed }: FileContext,
+  found: Found,
+): Promise<Checked<Found>> {
+  if (cpu === undefined || server !== undefined) return { ok: true, value: found };
+  const { fitted, notes } = found;
+  const written = applicationOf(run);
+  const isOpen = hasOpenLoad(fitted);
+  const withValue = (value: number): Fitted =>
+    isOpen ? { ...fitted, openLoad: value } : { ...fitted, cpuSeconds: value };
+  const unknown: Unknown = {
+    first: (isOpen ? fitted.openLoad : fitted.cpuSeconds) ?? cpuSecondsOf(written),
+    range: isOpen ? LOADS : [leastCpuSeconds(written), MOST_CPU_SECONDS],
+    runWith: (value) => reload(changesFor(run, withValue(value))),
+  };
+  const fit = await fitByRuns(cpu, unknown, simulator, seed);
+  const misfit = describeMisfit(cpu, fit);
+  const remedy = isOpen ? 'check the hardware' : 'check `rate`, or leave it out to have it fitted';
+  if (misfit !== null) return { ok: false, problems: { cpu: `${misfit}; ${remedy}` } };
+  const peak = fit.value + written.load - openLoadOf(run);
+  const note = describeFit(cpu, fit, isOpen ? { peak } : { cpuSeconds: fit.value });
+  return { ok: true, value: { fitted: withValue(fit.value), notes: [note, ...notes] } };
+}
+
+function hasOpenLoad({ load, first }: Fitted): boolean {
+  return load === undefined && openGroupsOf(first).length > 0;
+}
+
+/** Returns the groups whose rate the file leaves to its measured CPU. */
+function openGroupsOf(run: Run): ClientGroup[] {
+  return builtInGroupsOf(run).flatMap(([name, own]) =>
+    statesLoad(own) ? [] : (run.scenario.workload.clients.get(name) ?? []),
+  );
+}
+
+function openLoadOf(run: Run): number {
+  return sumOf(openGroupsOf(run), ({ rate }) => rate ?? 0);
 }
 
 /** Returns the one application that does the work of all groups. */
@@ -183,30 +216,34 @@ function ownServerOf({ scenario }: Run): Inputs['server'] {
 
 /** Returns the changes to a file's own keys. Sessions that it leaves open follow by themselves. */
 function changesFor(run: Run, fitted: Fitted): Changes {
-  const { load, openLoad, cpuSeconds, workingSet, connections, grown } = fitted;
+  const { first, load, openLoad, cpuSeconds, workingSet, connections, grown } = fitted;
   const written = new Map(entriesAt(run.written, 'workload', 'clients'));
   const [main] = builtInGroupsOf(run);
-  const { dataBytes, workingSet: stated } = applicationOf(run);
+  const [stated, base] = [applicationOf(run), applicationOf(first)];
+  const weight = stated.cpuSeconds === base.cpuSeconds ? cpuSeconds : undefined;
+  const share = stated.workingSet === base.workingSet ? workingSet : undefined;
   const shared = Object.entries({
-    weight: cpuSeconds && `${significant(cpuSeconds * 1000, 6)}ms`,
+    weight: weight && `${significant(weight * 1000, 6)}ms`,
     // A working set grows with its data.
-    working_set: workingSet ?? (grown && stated),
-    data: grown && writeSize(grownBytes(grown.growth, grown.days, dataBytes)),
+    working_set: share ?? (grown && stated.workingSet),
+    data: grown && writeSize(grownBytes(grown.growth, grown.days, stated.dataBytes)),
   }).filter(([, value]) => value !== undefined);
+  const open = openGroupsOf(run);
   const growth = grown ? loadFactor(grown.growth, grown.days) : 1;
   const uncounted = builtInGroupsOf(run).flatMap(([name, own]) =>
     'count' in own ? [] : (run.scenario.workload.clients.get(name) ?? []),
   );
   const ofGroups = changesOf(run, (group) => {
     const own = written.get(group.name) ?? {};
-    const isOpen = 'builtin' in own && isOpenIn(own);
-    const factor = load * growth * (isOpen ? openLoad : 1);
+    const isOpen = open.includes(group);
+    const ofOpen = isOpen && openLoad ? openLoad / openLoadOf(run) : 1;
+    const factor = growth * (load === undefined ? ofOpen : load / stated.load);
     const isCounted = typeof own['count'] === 'number' && group.rate !== null;
-    const share = group.count / sumOf(uncounted, ({ count }) => count);
+    const part = group.count / sumOf(uncounted, ({ count }) => count);
     return {
       ...((factor !== 1 || isOpen) && scaleGroup(group, factor)),
       ...(isCounted && factor > 1 && { count: Math.ceil(group.count * factor) }),
-      ...(connections && uncounted.includes(group) && { count: Math.ceil(connections * share) }),
+      ...(connections && uncounted.includes(group) && { count: Math.ceil(connections * part) }),
       ...Object.fromEntries(
         shared.filter(([key]) => main !== undefined && (key in own || group.name === main[0])),
       ),

@@ -1,7 +1,8 @@
 /** Finds the load or the weight at which a file's own servers are as busy as the user measures. */
 
-import { formatPercent, significant } from '../../../kernel/format.ts';
+import { formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
 import { read } from '../../../measure/reading.ts';
+import { writeRoughDuration } from '../../../scenario/units.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { withArrivals } from '../../baseline/arrivals.ts';
 import { sumOf } from '../../estimate/demand.ts';
@@ -34,7 +35,7 @@ const MOST_ERROR = 0.1;
 const MOST_TRIES = 6;
 
 /** Searches by secants, and returns the try that came nearest. Throws `CannotStudy`. */
-export async function fitToCpu(
+export async function fitByRuns(
   cpu: number,
   { first, range: [least, most], runWith }: Unknown,
   simulator: Simulator,
@@ -55,6 +56,19 @@ export async function fitToCpu(
     value = Math.min(most, Math.max(least, significant(next, 3)));
   }
   return tries.reduce((a, b) => (errorOf(b) < errorOf(a) ? b : a));
+}
+
+/** States the peak, or the CPU time of a transaction, that a fit has found. */
+export function describeFit(
+  cpu: number,
+  { name }: CpuFit,
+  found: { readonly peak: number } | { readonly cpuSeconds: number },
+): string {
+  const result =
+    'peak' in found
+      ? `today's peak is taken to be ${formatNumber(significant(found.peak, 3))}/s`
+      : `a transaction is taken to need ${writeRoughDuration(found.cpuSeconds)} of CPU time`;
+  return `Since ${name} is ${formatPercent(cpu)} busy, ${result}.`;
 }
 
 /** Says what the nearest try gave, if that is far from the measurement; else null. */

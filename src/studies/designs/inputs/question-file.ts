@@ -65,7 +65,7 @@ export interface ApplicationFile {
   readonly set: readonly string[];
 }
 
-/** Returns null for a file with servers, clients or SQL of its own. */
+/** Returns a file's question as options; null if it has servers, clients or SQL of its own. */
 export function applicationIn(run: Pick<Run, 'written'>): ApplicationFile | null {
   const { written } = run;
   const { workload, servers = {}, network, compare, commitment, ...others } = written;
@@ -83,6 +83,10 @@ export function applicationIn(run: Pick<Run, 'written'>): ApplicationFile | null
     hasOnly(network, ['zones']) &&
     hasOnly(others, [...PASSED_ON, ...WITHOUT_EFFECT]) &&
     !('hardware' in keysOf(others['size'])) &&
+    // The typical application has no folder, and its only group is `app`.
+    typeof others['postgresql'] !== 'string' &&
+    !('file' in keysOf(others['postgresql'])) &&
+    (name === 'app' || !JSON.stringify(others).includes(`clients.${name}`)) &&
     Object.values(keysOf(servers)).every((each, i) => i === 0 && hasOnly(each, []));
   if (!isPlain) return null;
 

@@ -2,7 +2,7 @@
 
 import { wiringOf } from '../../../components/wiring/apply.ts';
 import { cloudOf, nearestRegion, openRegions } from '../../../hardware/presets/clouds.ts';
-import { formatNumber, formatPercent, significant } from '../../../kernel/format.ts';
+import { formatNumber, significant } from '../../../kernel/format.ts';
 import type { Run } from '../../../scenario/variants.ts';
 import { withArrivals } from '../../baseline/arrivals.ts';
 import { baselineOf } from '../../baseline/baseline.ts';
@@ -15,7 +15,7 @@ import { loadFactor, periodOfGrowth, periodText, YEAR_DAYS } from '../growth.ts'
 import type { FittedServer, TodaysServer } from '../options.ts';
 import { type Input, LOADS } from '../question.ts';
 import { deriveForScenario } from '../today/derivation.ts';
-import { builtInGroupsOf, poseBuiltIn } from './built-in-file.ts';
+import { hasBuiltInLoad, poseBuiltIn } from './built-in-file.ts';
 import {
   type Checked,
   checkedDerivation,
@@ -25,7 +25,7 @@ import {
   survivalKeys,
   todaysServerOf,
 } from './inputs.ts';
-import { describeMisfit, fitToCpu } from './measured-cpu.ts';
+import { describeFit, describeMisfit, fitByRuns } from './measured-cpu.ts';
 
 /** The inputs that only the typical application has. */
 export const OF_THE_APPLICATION: readonly Input[] = [
@@ -67,7 +67,7 @@ export interface FileContext {
   reload(changes: Changes): Promise<Run>;
 }
 
-/** What the inputs make of the first file, at the end of its growth. */
+/** The load and the growth that the inputs give the first file. */
 export interface PosedFile extends Omit<ScenarioLoad, 'load'> {
   /** Absent if nothing grows. */
   readonly grown?: Period | undefined;
@@ -83,14 +83,14 @@ interface ScenarioLoad {
   readonly derivations: readonly string[];
 }
 
-/** Throws `CannotStudy`. */
+/** Applies today's figures and the growth to the first file. Throws `CannotStudy`. */
 export async function poseFile(inputs: Inputs, first: FileContext): Promise<Checked<PosedFile>> {
-  if (builtInGroupsOf(first.run).length > 0) return poseBuiltIn(inputs, first);
+  if (hasBuiltInLoad(first.run, inputs)) return poseBuiltIn(inputs, first);
   const found = await scenarioLoad(inputs, first);
   if (!found.ok) return found;
   const { load, ...others } = found.value;
   const loadOf = async (file: FileContext): Promise<number | undefined> =>
-    load === undefined || file.run === first.run
+    load === undefined || inputs.load !== undefined || file.run === first.run
       ? load
       : (load * (await peakOf(file))) / (await peakOf(first));
   const apply: PosedFile['apply'] = async (file) => ({
@@ -107,13 +107,16 @@ async function loadOnOwnServers(cpu: number, file: FileContext): Promise<Checked
   const baseline = await withArrivals(await baselineOf(run, simulator, { seed }), simulator);
   const runWith = async (load: number) => (await withArrivals(baseline, simulator, load)).run;
   const first = expectedTps(baseline.peaks[0]!.frozen);
-  const fit = await fitToCpu(cpu, { first, range: [LOADS[0], LOADS[1]], runWith }, simulator, seed);
+  const fit = await fitByRuns(
+    cpu,
+    { first, range: [LOADS[0], LOADS[1]], runWith },
+    simulator,
+    seed,
+  );
   const misfit = describeMisfit(cpu, fit);
   if (misfit !== null)
     return { ok: false, problems: { cpu: `${misfit}; check the hardware and the transactions` } };
-  const note =
-    `Since ${fit.name} is ${formatPercent(cpu)} busy, today's peak is taken to be ` +
-    `${formatNumber(significant(fit.value, 3))}/s.`;
+  const note = describeFit(cpu, fit, { peak: fit.value });
   return { ok: true, value: { load: fit.value, meanLoad: undefined, derivations: [note] } };
 }
 
