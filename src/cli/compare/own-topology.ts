@@ -3,7 +3,7 @@
 import { topologySections } from '../../components/wiring/apply.ts';
 import { entriesAt } from '../../components/wiring/values.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { withArrivals } from '../../studies/baseline/arrivals.ts';
+import { atPeakLoad } from '../../studies/baseline/arrivals.ts';
 import { baselineOf } from '../../studies/baseline/baseline.ts';
 import type { Inputs } from '../../studies/designs/inputs/inputs.ts';
 import type { DesignOptions } from '../../studies/designs/options.ts';
@@ -31,7 +31,7 @@ export function requestOf({ requests: [request] }: Search): SimulationRequest {
 export async function atLoad(search: Search, load: number | undefined): Promise<Run> {
   const [{ run, seed }, { simulator }] = [requestOf(search), search];
   if (load === undefined) return run;
-  return (await withArrivals(await baselineOf(run, simulator, { seed }), simulator, load)).run;
+  return atPeakLoad(await baselineOf(run, simulator, { seed }), simulator, load);
 }
 
 /** Throws `CannotStudy`. */

@@ -1,6 +1,5 @@
 /** Lets the question of a comparison change the run of a file. */
 
-import { impliedBy } from '../../scenario/document/changes.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { builtInGroupsOf } from '../../studies/designs/inputs/built-in-file.ts';
 import type { Checked, Inputs } from '../../studies/designs/inputs/inputs.ts';
@@ -23,6 +22,12 @@ interface Question {
   readonly io: Io;
 }
 
+/** The sections that describe the other runs of a file, or may name them. */
+const OF_SEVERAL_RUNS = [
+  ...['base', 'variants', 'sweep', 'sweep_expect', 'expect', 'observe'],
+  ...['claims', 'conclusion', 'figures', 'questions', 'exercises'],
+];
+
 /** Returns the run of a search, whose file was loaded with the changes in `set`. */
 export function contextOf(
   search: Search,
@@ -31,25 +36,31 @@ export function contextOf(
 ): FileContext {
   const { run, seed } = requestOf(search);
   const reload = async (changes: Changes): Promise<Run> => {
-    // The question has been applied, and a saved design must not ask it again.
-    const all = {
-      ...changes,
+    const { written, variant, title } = run;
+    if (Object.keys(changes).length === 0 && !('compare' in written)) return run;
+    // The changes suit only this run, and a saved design must not ask the question again.
+    const hasOthers = search.scenario.runs.length > 1;
+    const removed = ['compare', ...(hasOthers ? OF_SEVERAL_RUNS : [])];
+    const own = {
+      ...(!('servers' in written || 'design' in written) && { servers: { pg1: {} } }),
       ...(slo && { slo }),
-      ...('compare' in run.written && { compare: null }),
+      ...changes,
     };
-    if (Object.keys(changes).length === 0 && !('compare' in run.written)) return run;
-    const servers =
-      'servers' in run.written || 'design' in run.written ? {} : { servers: { pg1: {} } };
-    const added = Object.entries({ ...all, ...servers }).map(([path, to]) =>
-      impliedBy('--compare', `${path}=${JSON.stringify(to)}`),
-    );
-    const loaded = await io.model.load(search.source, [...set, ...added]);
+    const loaded = await io.model.load(search.source, [
+      ...optionsOf(run.set),
+      ...set,
+      // Only a key that exists can be removed.
+      ...removed.flatMap((key) => [`${key}={}`, `${key}=null`]),
+      ...optionsOf(own),
+    ]);
     if (!loaded.ok) throw new CannotStudy(loaded.problems);
-    const found = loaded.scenario.runs.find(({ variant }) => variant === run.variant)?.run;
-    if (found === undefined) throw new Error('a file keeps its variants');
-    return found;
+    return { ...loaded.scenario.runs[0]!.run!, variant, title };
   };
   return { run, seed, simulator: search.simulator, designs, reload };
+}
+
+function optionsOf(changes: Changes): string[] {
+  return Object.entries(changes).map(([path, to]) => `${path}=${JSON.stringify(to)}`);
 }
 
 /** Refuses the inputs that a file cannot take, and applies the rest. Throws `CannotStudy`. */

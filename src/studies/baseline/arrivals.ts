@@ -42,6 +42,16 @@ export async function withArrivals(
   return { ...baseline, run: await scaled(baseline.run, simulator), peaks, data };
 }
 
+/** Returns a whole scenario with arrivals, at a highest peak of `load`. Throws `CannotStudy`. */
+export async function atPeakLoad(
+  baseline: Baseline,
+  simulator: Simulator,
+  load: number,
+): Promise<Run> {
+  const run = await deriveOrThrow(simulator, baseline.run, arrivalsOf(baseline.peaks[0]!));
+  return (await withArrivals({ ...baseline, run }, simulator, load)).run;
+}
+
 function arrivalsOf({ frozen, result }: Peak): Changes {
   return changesOf(frozen, (group) => {
     const tps = read(result.metrics).amount(`clients.${group.name}.throughput.tps`);

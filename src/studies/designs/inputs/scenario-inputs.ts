@@ -4,7 +4,7 @@ import { wiringOf } from '../../../components/wiring/apply.ts';
 import { cloudOf, nearestRegion, openRegions } from '../../../hardware/presets/clouds.ts';
 import { formatNumber, significant } from '../../../kernel/format.ts';
 import type { Run } from '../../../scenario/variants.ts';
-import { withArrivals } from '../../baseline/arrivals.ts';
+import { atPeakLoad, withArrivals } from '../../baseline/arrivals.ts';
 import { baselineOf } from '../../baseline/baseline.ts';
 import type { Period } from '../../review/period.ts';
 import { expectedTps } from '../../shortcuts/window.ts';
@@ -104,9 +104,9 @@ export async function poseFile(inputs: Inputs, first: FileContext): Promise<Chec
 /** Returns the load at which the file's own servers have today's CPU utilization. */
 async function loadOnOwnServers(cpu: number, file: FileContext): Promise<Checked<ScenarioLoad>> {
   const { run, seed, simulator } = file;
-  const baseline = await withArrivals(await baselineOf(run, simulator, { seed }), simulator);
-  const runWith = async (load: number) => (await withArrivals(baseline, simulator, load)).run;
-  const first = expectedTps(baseline.peaks[0]!.frozen);
+  const baseline = await baselineOf(run, simulator, { seed });
+  const runWith = (load: number) => atPeakLoad(baseline, simulator, load);
+  const first = expectedTps((await withArrivals(baseline, simulator)).peaks[0]!.frozen);
   const fit = await fitByRuns(
     cpu,
     { first, range: [LOADS[0], LOADS[1]], runWith },
