@@ -53,7 +53,7 @@ test('the file is the first column in the terminal and on the page', async () =>
   for (const text of [out, markup.replace(/<[^>]*>/g, ' ')])
     expect(text.replace(/\s+/g, ' ')).toMatch(/ pair \? rds single .*monthly cost \$8,0\d\d \$/);
   expect(out).toMatch(/\$8,0\d\d\.\d\d$/m);
-  expect(markup).toMatch(/<section id="file">.*<svg.*pg2/s);
+  expect(markup).toMatch(/<div class="topology-review">.*<svg.*pg2/s);
 });
 
 test.each(['--estimate', '--no-availability'])('%s runs no failure of the file', async (flag) => {

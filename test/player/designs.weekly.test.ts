@@ -129,7 +129,7 @@ test('the form gives the document of the command, which needs no command line', 
   const { clients } = parse(designs[0].saved.text).workload;
   expect(printed).toContain(purchase);
   expect(printed).toContain(`>${clients.app.count} clients<`);
-  expect(printed).toMatch(/<h2>Growth.*after 1 year/);
+  expect(printed).toMatch(/<h2>What runs out first.*after 1 year/s);
   expect(printed.replace(/<[^>]*>/g, ' ')).not.toMatch(/--[a-z]|pgherd/);
 });
 
@@ -147,6 +147,18 @@ async function expectOverview(page, review) {
   expect(bottom).toBeLessThanOrEqual(LAPTOP.viewport.height);
 }
 
+/** Expects that on a phone exactly the tables that are cut off say so. */
+async function expectScrollCues(page) {
+  await page.setViewportSize({ width: 390, height: 800 });
+  const listStates = () =>
+    page.locator('.wide:visible').evaluateAll((all) => {
+      const hasCue = (each) => Number.parseFloat(getComputedStyle(each, '::before').height) > 0;
+      const states = all.map((each) => `${each.scrollWidth > each.clientWidth} ${hasCue(each)}`);
+      return [...new Set(states)].sort();
+    });
+  await expect.poll(listStates, { timeout: 10_000 }).toEqual(['false false', 'true true']);
+}
+
 test('the exported page compares, saves and plays a design', async () => {
   const file = join(folder, 'course.html');
   execFileSync(process.execPath, [PGHERD, 'play', '--export', file], { stdio: 'pipe' });
@@ -156,12 +168,13 @@ test('the exported page compares, saves and plays a design', async () => {
   const browser = await startBrowser();
   try {
     const { page: printed } = await openPage(browser, pathToFileURL(report).href, LAPTOP);
-    await expectOverview(printed, printed.locator('#failures'));
+    await expectOverview(printed, printed.locator('#recovery'));
     expect(await printed.locator('#topology svg').count()).toBe(1);
     for (const format of ['A4', 'Letter']) {
       const pdf = (await printed.pdf({ format })).toString('latin1');
       expect(pdf.match(/\/Type \/Page\b/g).length, format).toBeLessThanOrEqual(3);
     }
+    await expectScrollCues(printed);
     const { page, problems } = await openPage(browser, pathToFileURL(file).href, LAPTOP);
     page.setDefaultTimeout(90_000);
     const press = (name) => page.getByRole('button', { name, exact: true }).click();

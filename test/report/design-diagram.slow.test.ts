@@ -104,7 +104,7 @@ test.each([
 ])('the diagram of %s %j has the hosts of the table, bill and purchase', async (name, ...rest) => {
   const { sections, comparison } = await review([name], ...rest);
   const [{ figures, purchase }] = comparison.designs;
-  const machines = boxesIn(sections.topology, 'server').map((lines) => lines.at(-1));
+  const machines = boxesIn(sections.changes, 'server').map((lines) => lines.at(-1));
   expect(machines).toHaveLength(figures.servers);
   for (const machine of machines) {
     const count = machines.filter((each) => each === machine).length;
@@ -112,7 +112,7 @@ test.each([
   }
 
   const drawn = (kind: string) =>
-    boxesIn(sections.topology, kind).filter(([, detail]) => !detail.startsWith('on the host of'));
+    boxesIn(sections.changes, kind).filter(([, detail]) => !detail.startsWith('on the host of'));
   const others = ['proxy', 'pooler', 'cache', 'dcs'];
   const billed = figures.bill.filter(({ category }) =>
     /^(instances|compute|proxies|poolers|caches)$/.test(category),
@@ -131,6 +131,7 @@ test.each([
 
 test('the purchase for another design than the reviewed one follows the alternatives', async () => {
   const { sections } = await review(['rds-multi-az', 'single+own']);
-  expect(sections.topology).toContain('<b>rds-multi-az</b>');
-  expect(Object.keys(sections).join(' ')).toContain('alternatives purchase');
+  expect(sections.changes).toContain('<b>rds-multi-az</b>');
+  expect(sections.purchase).toBeUndefined();
+  expect(sections.alternatives).toContain('What to buy for single+own');
 });

@@ -62,6 +62,20 @@ test('the page names the limits, and folds a rejected design', () => {
   expect(folded).toContain('scope="row">rejected');
 });
 
+test('the page is a memo, in which the question comes first', () => {
+  const limit = { resource: 'CPU', server: 'pg1', load: 900, days: 200 };
+  const firstLimit = { ...limit, utilization: 0.4, margin: limit };
+  const designs = [design('a', 'meets', { review, firstLimit }), design('b', 'meets', { review })];
+  const assumed = [{ code: 'load', key: 'load', value: '9/s' }];
+  const page = renderComparisonHtml(comparison(designs, { assumed }), new Map(), { version: '1' });
+  expect([...page.matchAll(/<h2>(.*?)<\/h2>/g)].slice(0, 7).map(([, title]) => title)).toEqual([
+    ...['The question', 'The recommendation', 'What it buys', 'Worst-case recovery of a'],
+    ...['What runs out first', 'Monthly bill of a', 'Assumptions'],
+  ]);
+  expect(page).toMatch(/id="changes".*<code>b<\/code> costs about the same.*id="recovery"/s);
+  expect(page).toMatch(/id="limits".*CPU of pg1.*id="bill"/s);
+});
+
 test('the page gives the worst value, the typical one, the basis and the state afterwards', () => {
   const host = {
     ...row('host', 'failover', 120, 60.2),

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { PGHERD } from '../../scripts/shared/program.ts';
 import { sampleOf } from '../../scripts/tests/sample.ts';
+import { expectBriefSummary } from '../report/summary-size.ts';
 
 const QUESTIONS = JSON.parse(
   readFileSync(new URL('public-questions.json', import.meta.url), 'utf8'),
@@ -19,11 +20,5 @@ test.each(sampleOf(QUESTIONS, 10))('$source', ({ options, design, status }) => {
   const text = ended.stdout.trim();
 
   expect([ended.status, /^How (\S+) recovers/m.exec(text)?.[1] ?? null]).toEqual([status, design]);
-  // The changes of several named designs stand in the second paragraph, and may fill the screen.
-  const paragraphs = text.split('\n\n');
-  const hasSeveral = (paragraphs[1]?.match(/^`\S+` (costs|has no price)/gm) ?? []).length > 1;
-  const rest = paragraphs.toSpliced(1, Number(hasSeveral)).join('\n\n');
-  expect(text.split('\n').length).toBeLessThanOrEqual(45);
-  expect(rest.split('\n').length).toBeLessThanOrEqual(40);
-  expect(rest.split(/\s+/).length).toBeLessThanOrEqual(350);
+  expectBriefSummary(text);
 });

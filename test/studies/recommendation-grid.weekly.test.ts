@@ -4,6 +4,7 @@ import { sampleOf } from '../../scripts/tests/sample.ts';
 import { Simulation } from '../../src/kernel/index.ts';
 import { renderComparison } from '../../src/report/designs/terminal/text.ts';
 import { plainStyle } from '../../src/report/terminal/style.ts';
+import { expectBriefSummary } from '../report/summary-size.ts';
 import { estimate } from './design-question.ts';
 
 const LOADS = {
@@ -50,8 +51,7 @@ test.each(sampleOf([...GRID, ...SERVERS], 5))(
     const { designs, recommendation, weights, today, targetUtilization } = found;
     for (const width of [80, 100]) {
       const text = renderComparison(found, plainStyle(width)).trim();
-      expect(text.split('\n').length).toBeLessThanOrEqual(40);
-      expect(text.split(/\s+/).length).toBeLessThanOrEqual(350);
+      expectBriefSummary(text);
       expect(text).toMatch(/lossless failover.*recovers, at worst/s);
     }
 

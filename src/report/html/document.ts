@@ -11,6 +11,8 @@ export interface Document {
   /** The day on which it was written, as in `2027-01-15`, which stands beside the title. */
   readonly date?: string | undefined;
   readonly facts: string;
+  /** Stands before the answer. */
+  readonly preface?: Content;
   readonly answer: Content;
   /** Qualifies the answer, in smaller type. */
   readonly caveat: string;
@@ -39,7 +41,7 @@ export function renderDocument(document: Document, assets?: Assets): string {
   );
   const heading = html`<h1>${title}${date ? html` <time>${date}</time>` : null}</h1>`;
   const body = html`<header>${heading}<p class="facts">${withCodeSpans(facts)}</p></header>
-<main>${answerBox(document)}${document.opening ?? null}
+<main>${document.preface ?? null}${answerBox(document)}${document.opening ?? null}
 <nav aria-label="Sections">${sections.map(({ name, id }) => html`<a href="#${id}">${name}</a>`)}
 </nav>
 ${sections.map(({ id, body }) => html`<section id="${id}">${body}</section>\n`)}</main>

@@ -11,6 +11,9 @@ import type { Figure } from './difference.ts';
 export interface Column {
   /** As it stands within a sentence. */
   readonly name: string;
+  /** As it stands at the head of a table. */
+  readonly label: string;
+  readonly hardware?: string;
   readonly isEstimate: boolean;
   readonly standing: 'passes' | 'misses' | 'overloaded' | 'undecided';
   /** Completes a sentence that begins with its name; null if another sentence gives the verdict. */
@@ -39,7 +42,7 @@ export type Harm = {
 } | null;
 
 export function cpuFigure(utilization: number): Figure {
-  const text = utilization < 1 ? formatPercent(utilization) : 'saturation';
+  const text = utilization < 1 ? formatPercent(utilization) : 'over 100%';
   return { value: utilization, text };
 }
 

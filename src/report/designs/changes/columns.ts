@@ -6,7 +6,7 @@ import type { DesignComparison } from '../../../studies/designs/result.ts';
 import { type BuiltDesign, isBuilt, leadersOf } from '../../../studies/designs/winners.ts';
 import type { ReviewedLoss, ReviewRow } from '../../../studies/failover/review-row.ts';
 import type { BuiltTopology, GroupFigures } from '../../../studies/review/result.ts';
-import { markOf } from '../cells.ts';
+import { hardwareText, markOf } from '../cells.ts';
 import { featuredOf, MOST_ROWS } from '../featured.ts';
 import { isUnchanged } from '../today.ts';
 import { type Beside, besideLosses, type Comparison } from '../written/beside.ts';
@@ -64,6 +64,7 @@ function fileColumn({ name, status, figures }: BuiltTopology, isScreened: boolea
   const hasPassed = status === 'meets' || (isScreened && status === 'undecided');
   return {
     name: quotedName(name),
+    label: name,
     isEstimate: false,
     standing: hasPassed ? 'passes' : status === 'unavailable' ? 'undecided' : status,
     verdict: null,
@@ -124,6 +125,8 @@ function designColumn(design: BuiltDesign, { load }: DesignComparison): Column {
   }[standing] as [string, string];
   return {
     name: quotedName(name),
+    label: name,
+    hardware: hardwareText(figures),
     isEstimate,
     standing,
     verdict: isEstimate ? expected : ofRun,
@@ -142,6 +145,8 @@ function todaysColumn({ today, todaysVerdict, load }: DesignComparison): Column 
   const { objection, meetsRequirements, grown, cpu, figures } = todaysVerdict;
   return {
     name: `today’s server${grown ? ' after the growth' : ''}`,
+    label: grown ? 'today’s, after the growth' : 'today',
+    hardware: today.machine,
     isEstimate: true,
     standing: objection !== null ? 'overloaded' : meetsRequirements ? 'passes' : 'misses',
     verdict: null,

@@ -5,7 +5,7 @@ import type { Beside, Comparison } from '../written/beside.ts';
 import { listBuilt } from '../written/tables.ts';
 import { verdictText } from '../written/wording.ts';
 import { designColumns, writtenColumns } from './columns.ts';
-import { changeLines, describeChange, estimateNote } from './wording.ts';
+import { describeChange, estimateNote, listChanges } from './wording.ts';
 
 /** Returns the verdict on each topology, with the first one's price and the others' changes. */
 export function writtenHeadline({ designs }: WrittenComparison): string[] {
@@ -15,7 +15,11 @@ export function writtenHeadline({ designs }: WrittenComparison): string[] {
     const index = built.findIndex(({ figures }) => figures === each.figures);
     const [first, own] = [columns[0], columns[index]];
     const isCompared = first && own && index > 0;
-    return verdictText(each, false, isCompared ? describeChange(first, own, 'It') : undefined);
+    return verdictText(
+      each,
+      false,
+      isCompared ? describeChange(first, own, 'It').join(' ') : undefined,
+    );
   });
 }
 
@@ -26,5 +30,7 @@ export function designHeadline(
   isFull = true,
 ): string[] {
   const columns = designColumns(comparison, beside, isFull);
-  return [...changeLines(columns), estimateNote(columns)].filter(Boolean);
+  return [...listChanges(columns).map((each) => each.join(' ')), estimateNote(columns)].filter(
+    Boolean,
+  );
 }

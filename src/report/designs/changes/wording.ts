@@ -26,8 +26,8 @@ const SOURCES: Readonly<Record<FigureBasis, string>> = {
   assumed: 'an assumed ',
 };
 
-/** Returns a paragraph for each column after the first. */
-export function changeLines([first, ...others]: readonly Column[]): string[] {
+/** Returns the sentences on each column after the first. */
+export function listChanges([first, ...others]: readonly Column[]): string[][] {
   return first ? others.map((each) => describeChange(first, each)) : [];
 }
 
@@ -39,7 +39,7 @@ export function estimateNote(columns: readonly Column[]): string {
 }
 
 /** States every difference of `other` from `first`, and then what stays the same. */
-export function describeChange(first: Column, other: Column, subject = other.name): string {
+export function describeChange(first: Column, other: Column, subject = other.name): string[] {
   const latency = latencyChanges(first, other);
   const recovery = recoveryChanges(first, other);
   const cpu =
@@ -54,14 +54,14 @@ export function describeChange(first: Column, other: Column, subject = other.nam
     ...(cpu ? [`The peak CPU utilization ${cpu}.`] : []),
     ...recovery.sentences,
     ...(same.length > 0 ? [isPartial ? `Otherwise, ${staying}` : capitalized(staying)] : []),
-  ].join(' ');
+  ];
 }
 
 function describePrice(first: Column, other: Column): string {
   if (other.monthly === null) return `has no price to compare with ${first.name}`;
   const about = first.isEstimate || other.isEstimate ? 'about ' : '';
   if (first.monthly === null)
-    return `costs ${about}${dollars(other.monthly)} a month, while ${first.name} has no price`;
+    return `costs ${about}${dollars(other.monthly)} a month (${first.name} has no price)`;
 
   const kinds = [first.isSelfManaged, other.isSelfManaged];
   const staff = kinds.includes(true) && kinds.includes(false) ? ' before staff' : '';

@@ -10,7 +10,6 @@ import { type Style, wrap } from '../../terminal/style.ts';
 import { hasLadder } from '../advice/ladder.ts';
 import { passedOverLines } from '../advice/passed-over.ts';
 import { describeCheaper, rejectionLines } from '../answer.ts';
-import { designColumns } from '../changes/columns.ts';
 import { designHeadline } from '../changes/headline.ts';
 import { listCostNotes, listDecidingNotes } from '../cost-notes.ts';
 import { explainedOf, featuredOf, MOST_ROWS, shownInFull } from '../featured.ts';
@@ -64,7 +63,6 @@ export function summaryText(comparison: Comparison, style: Style): string {
     ...warningsOf(featured).filter(({ code }) => code === 'inexact-estimate'),
   ];
   const review = best ? reviewBlock(best, comparison, style, 'table') : [];
-  const hasSeveral = designColumns(comparison, beside).length > 2;
   const none: Block = [];
   let blocks = {
     answer: answerBlock(comparison, style, mainGuessesText(comparison)),
@@ -86,8 +84,10 @@ export function summaryText(comparison: Comparison, style: Style): string {
   };
   const add = (more: Partial<typeof blocks>): void => {
     const longer = { ...blocks, ...more };
-    // Several changes are what was asked for, so only the height of the screen limits them.
-    const counted = blocksText(Object.values(hasSeveral ? { ...longer, changes: none } : longer));
+    // Named designs ask for their changes, so only the height of the screen limits those.
+    const counted = blocksText(
+      Object.values(beside || !isOpen ? { ...longer, changes: none } : longer),
+    );
     const isOnScreen = countLines(blocksText(Object.values(longer))) <= MOST_WITH_FILE.lines;
     if (isOnScreen && fits(counted, beside ? MOST_WITH_FILE : MOST)) blocks = longer;
   };

@@ -9,7 +9,10 @@ import { listed } from '../../drill/wording.ts';
 const MOST_LINKS = 3;
 
 /** States the load, the data, the weight of a transaction and the network's round trips. */
-export function describeQuestion({ question, machines }: WrittenFigures): string {
+export function describeQuestion(
+  { question, machines }: WrittenFigures,
+  lead = 'Reviewed for',
+): string {
   const { load, dataBytes, statements, cpuSeconds, links } = question;
   const rate =
     load > 0 ? `${formatTransactionRate(significant(load, 3))} at the peak` : 'only jobs';
@@ -20,7 +23,7 @@ export function describeQuestion({ question, machines }: WrittenFigures): string
     ...(cpuSeconds ? [`${formatSeconds(cpuSeconds)} of the servers’ CPU time`] : []),
   ];
   const weight = needs.length > 0 ? ` A transaction takes on average ${listed(needs)}.` : '';
-  return `Reviewed for ${rate} and ${data}.${weight} A round trip takes ${describeLinks(links)}.`;
+  return `${lead} ${rate} and ${data}.${weight} A round trip takes ${describeLinks(links)}.`;
 }
 
 function describeLinks(links: readonly Link[]): string {

@@ -7,6 +7,7 @@ import type {
   RequiredSurvival,
   WrittenFigures,
 } from '../../../studies/review/result.ts';
+import { capitalized } from '../../drill/wording.ts';
 import { formatDowntime, formatLostData, formatWorstDowntime, NO_FIGURE } from '../cells.ts';
 import type { LostPart } from '../changes/column.ts';
 import { formatBases, formatRecovery, LOSSES } from '../review.ts';
@@ -45,10 +46,18 @@ export function causeLines({ figures, requiredSurvival }: BuiltTopology): string
   const causes = new Set(all.flatMap(({ cause }) => cause ?? []));
   const explained = [...causes].map((cause) => {
     const losses = all.filter((row) => row.cause === cause);
-    const when = losses[0]?.loss === 'mistake' ? 'After' : 'If';
-    return `${when} ${losses.map((row) => nameLoss(row, figures)).join(', or ')}: ${cause}`;
+    return `${describeEvents(losses, figures)}: ${cause}`;
   });
   return [...explained, ...peakLines(all, figures)];
+}
+
+function describeEvents(losses: readonly PartLoss[], figures: WrittenFigures): string {
+  const parts = losses.filter(({ loss }) => loss !== 'mistake');
+  const clauses = [
+    ...(parts.length > 0 ? [`if ${parts.map((row) => nameLoss(row, figures)).join(', or ')}`] : []),
+    ...(parts.length < losses.length ? [`after ${LOSSES.mistake}`] : []),
+  ];
+  return capitalized(clauses.join(', or '));
 }
 
 /** Says after which loss the remaining servers no longer carry the peak, once for each reason. */
@@ -58,8 +67,8 @@ function peakLines(all: readonly PartLoss[], figures: WrittenFigures): string[] 
   const byMiss = Map.groupBy(rows, ({ afterwards }) => afterwards?.miss ?? null);
   return [...byMiss].flatMap(([miss, losses]) => {
     if (miss === null) return [];
-    const events = losses.map((row) => nameLoss(row, figures)).join(', or ');
-    return `If ${events}, the remaining servers cannot carry the peak: ${miss}.`;
+    const events = describeEvents(losses, figures);
+    return `${events}, the remaining servers cannot carry the peak: ${miss}.`;
   });
 }
 

@@ -22,18 +22,22 @@ export function listBuilt(all: readonly ReviewedTopology[]): BuiltTopology[] {
 /** Returns the head of a table with a column for each topology, in which all face the first. */
 export function priceRows(all: readonly (BuiltTopology | BuiltDesign)[]): Rows {
   const prices = all.map(({ figures }) => figures.monthly);
-  const [first = null, ...others] = prices;
   const limits = all.map(({ figures }) => limitCells(figures.firstLimit));
-  const differences = others.map((monthly) => formatDifference(monthly, first));
   return [
     ['', ...all.map(markedName)],
     ['monthly cost', ...prices.map(dollars)],
-    ...(others.length > 0 && first !== null ? [['  against the first', '', ...differences]] : []),
+    ...differenceRows(prices),
     ['servers', ...all.map(({ figures }) => String(figures.servers))],
     ['highest CPU utilization', ...all.map(({ figures }) => formatPercent(figures.cpuUtilization))],
     [LIMIT_LABEL, ...limits.map(([what]) => what)],
     ['  when', ...limits.map(([, when]) => when)],
   ];
+}
+
+/** Returns the row of each price's difference from the first; none without two prices. */
+export function differenceRows([first = null, ...others]: readonly (number | null)[]): Rows {
+  const differences = others.map((monthly) => formatDifference(monthly, first));
+  return others.length > 0 && first !== null ? [['  against the first', '', ...differences]] : [];
 }
 
 /** Returns a column for each reviewed topology, with each client group and each lost part. */

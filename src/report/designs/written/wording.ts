@@ -10,6 +10,7 @@ import type {
   ReviewedTopology,
   SiteCut,
   WrittenComparison,
+  WrittenFigures,
 } from '../../../studies/review/result.ts';
 import { FEWEST_SAMPLES } from '../../../studies/review/windows.ts';
 import { listed } from '../../drill/wording.ts';
@@ -117,21 +118,29 @@ function noteFewSamples(subject: string, samples = 0): string[] {
 
 /** Returns the conditions of the figures, each once. */
 export function conditionText(built: readonly BuiltTopology[]): string {
-  const all = built.flatMap(({ figures }) => {
-    const { review, cloud, ownSites, region, otherRegions } = figures;
-    const isRestored = ownSites.includes(region) && review.some((row) => row.method === 'restore');
-    return [
-      review.length > 0 && 'Recovery times are the worst case, and the lost part never returns.',
-      review.length > 0 && otherRegions.length > 0 && PARTITIONS,
-      review.some(({ needsPerson }) => needsPerson) && responseNote(figures),
-      review.some(
-        ({ loss, method, basis }) =>
-          loss !== 'mistake' && method === 'promotion' && basis.lostSeconds === 'assumed',
-      ) && ASSUMED_LAG,
-      restoreRateNote(review),
-      review.some(({ needsSpare }) => needsSpare) ? SPARE_NOTE : isRestored && OWN_RESTORE,
-      cloud === 'own' && OWN_BILL,
-    ];
-  });
-  return [...new Set(all.filter(Boolean))].join(' ');
+  const all = built.flatMap(({ figures }) => [
+    ...recoveryConditions(figures),
+    ...billCondition(figures),
+  ]);
+  return [...new Set(all)].join(' ');
+}
+
+export function recoveryConditions(figures: WrittenFigures): string[] {
+  const { review, ownSites, region, otherRegions } = figures;
+  const isRestored = ownSites.includes(region) && review.some((row) => row.method === 'restore');
+  return [
+    review.length > 0 && 'Recovery times are the worst case, and the lost part never returns.',
+    review.length > 0 && otherRegions.length > 0 && PARTITIONS,
+    review.some(({ needsPerson }) => needsPerson) && responseNote(figures),
+    review.some(
+      ({ loss, method, basis }) =>
+        loss !== 'mistake' && method === 'promotion' && basis.lostSeconds === 'assumed',
+    ) && ASSUMED_LAG,
+    restoreRateNote(review),
+    review.some(({ needsSpare }) => needsSpare) ? SPARE_NOTE : isRestored && OWN_RESTORE,
+  ].flatMap((each) => each || []);
+}
+
+export function billCondition({ cloud }: WrittenFigures): string[] {
+  return cloud === 'own' ? [OWN_BILL] : [];
 }

@@ -1,0 +1,121 @@
+/** The memo on topologies as they are written. */
+
+import { quotedName } from '../../../measure/names.ts';
+import type { Scenario } from '../../../scenario/model.ts';
+import type { BuiltTopology, WrittenComparison } from '../../../studies/review/result.ts';
+import { standingOf } from '../../../studies/review/standing.ts';
+import { assumptionRows, assumptionSection, otherWarnings } from '../../assumptions.ts';
+import { listed } from '../../drill/wording.ts';
+import { withCodeSpans } from '../../html/code-spans.ts';
+import { html, type Markup } from '../../html/markup.ts';
+import { scrolling } from '../../html/tables-and-tabs.ts';
+import { topologySvg } from '../../topology/svg.ts';
+import { writtenColumns } from '../changes/columns.ts';
+import { listChanges } from '../changes/wording.ts';
+import { diagramOf } from '../diagram.ts';
+import { specificationSection } from '../purchase/layout.ts';
+import { specifiedIn } from '../purchase/wording.ts';
+import { aligned, billMarkup } from '../sections.ts';
+import type { Rows } from '../table.ts';
+import { describeQuestion } from '../written/question.ts';
+import { causeLines, recoveryRows } from '../written/recovery.ts';
+import { groupRows, listBuilt, serverRows, sideBySideRows } from '../written/tables.ts';
+import {
+  billCondition,
+  checkLines,
+  matchSentences,
+  noteSentences,
+  recoveryConditions,
+  verdictText,
+} from '../written/wording.ts';
+import { fold, type Memo, type Subject } from './memo.ts';
+import { fileFacts } from './question.ts';
+
+export function writtenMemo(
+  comparison: WrittenComparison,
+  scenarios: ReadonlyMap<string, Scenario>,
+): Memo {
+  const { designs } = comparison;
+  const built = listBuilt(designs);
+  const [first] = built;
+  const passing = built.filter(({ status }) => status === 'meets');
+  const assumed = assumptionRows(comparison.assumed);
+  return {
+    question: first ? describeQuestion(first.figures, describeSubjects(built)) : '',
+    facts: first ? fileFacts(first) : [],
+    recommendation: [describePassing(comparison), ...designs.map((each) => verdictText(each))],
+    caveat: matchSentences(comparison).join(' '),
+    standing: standingOf(comparison),
+    changes: listChanges(writtenColumns(built)),
+    tables: built.length > 1 ? sideBySide(sideBySideRows(built), WORST_CASE) : null,
+    subjects: [...new Set([...passing.slice(0, 1), ...built])].map((each) =>
+      fileSubject(each, scenarios.get(each.name)),
+    ),
+    limits: built.map(({ name, figures }) => ({ name, limit: figures.firstLimit })),
+    growth: null,
+    purchases: built.map((each) => specificationSection(specifiedIn(each))),
+    assumptions: assumed.map(({ text }) => text),
+    workloadNote: '',
+    warnings: otherWarnings(comparison),
+    alternatives: null,
+    appendix: [fold('Changing the assumptions', assumptionSection(assumed))],
+  };
+}
+
+const NOISE =
+  'Times within 25% count as the same, and “may” marks a change within the model’s error.';
+
+export const WORST_CASE = 'Downtime and lost data are the worst case.';
+
+/** `rows` has a column for each topology. */
+export function sideBySide(rows: Rows, legend: string): Markup {
+  const marks = rows[0]?.some((name) => name.endsWith('✗')) ? ' ✗ marks a miss.' : '';
+  return html`<div class="side-by-side">${aligned(rows)}</div>
+<p class="why">${withCodeSpans(legend + marks)} ${NOISE}</p>`;
+}
+
+/** Returns the words before the load of the first topology. */
+function describeSubjects(built: readonly BuiltTopology[]): string {
+  const [first, ...others] = built.map(({ name }) => quotedName(name));
+  return others.length === 0
+    ? `${first} is reviewed for`
+    : `${listed(others)} ${others.length > 1 ? 'are' : 'is'} compared with ${first}, which has`;
+}
+
+/** Names the topologies that pass; empty for a lone one, whose verdict says that. */
+function describePassing({ designs }: WrittenComparison): string {
+  if (designs.length < 2) return '';
+  const names = designs
+    .filter(({ status }) => status === 'meets')
+    .map(({ name }) => quotedName(name));
+  const clearly = designs.some(({ status }) => status === 'undecided') ? 'clearly ' : '';
+  if (names.length === 0) return `No topology ${clearly}passes.`;
+  if (names.length === 1) return `Only ${names[0]} ${clearly}passes.`;
+  return `${listed(names)} pass, so choose by what each change buys.`;
+}
+
+export function fileSubject(topology: BuiltTopology, scenario: Scenario | undefined): Subject {
+  const { name, summary, figures } = topology;
+  const checks = checkLines(topology).map((text) => html`<li>${withCodeSpans(text)}</li>`);
+  const causes = causeLines(topology).map((text) => html`<p>${withCodeSpans(text)}</p>`);
+  return {
+    name,
+    topology: html`<div class="topology-review">
+${summary && summary !== name ? html`<p>${summary}</p>` : null}
+${scenario ? scrolling(topologySvg(diagramOf(scenario))) : null}
+${aligned(serverRows(figures))}<div class="client-groups">${aligned(groupRows(figures))}</div>
+${checks.length > 0 ? html`<ul>${checks}</ul>` : null}
+${note([describeQuestion(figures), ...noteSentences(topology)])}</div>\n`,
+    recovery:
+      figures.review.length > 0
+        ? html`${aligned(recoveryRows(topology))}${causes}${note(recoveryConditions(figures))}`
+        : null,
+    bill: html`${billMarkup(topology)}${note(billCondition(figures))}`,
+  };
+}
+
+function note(sentences: readonly string[]): Markup | null {
+  return sentences.length > 0
+    ? html`<p class="why">${withCodeSpans(sentences.join(' '))}</p>`
+    : null;
+}

@@ -1,0 +1,64 @@
+/** Lists what a comparison was asked for, at the head of its page. */
+
+import { formatPercent } from '../../../kernel/format.ts';
+import type { DesignComparison } from '../../../studies/designs/result.ts';
+import type { RequiredSurvival, ReviewedTopology } from '../../../studies/review/result.ts';
+import type { Judgement } from '../../../studies/verdicts/judge.ts';
+import { cpuTargetText } from '../choice.ts';
+import { findReviewed, formatLimit, SURVIVED } from '../review.ts';
+import { inTermsOf } from '../sites.ts';
+import type { Fact } from './memo.ts';
+
+/** These checks have facts of their own. */
+const SURVIVAL_CHECK = /^(host|zone|site|region) (survival|rto|rpo)/i;
+const AVAILABILITY_CHECK = /^availability \d/i;
+
+export function designFacts(comparison: DesignComparison): Fact[] {
+  const { today, requiredAvailability: availability, requiredSurvival } = comparison;
+  const reviewed = findReviewed(comparison);
+  const checks = (reviewed?.checks ?? []).filter(({ text }) => !AVAILABILITY_CHECK.test(text));
+  const requirements = [
+    ...stated(
+      'Availability',
+      availability && `${Number.parseFloat(formatPercent(availability, 5))}%`,
+    ),
+    ...requirementFacts(requiredSurvival, checks, (text) => inTermsOf(reviewed?.figures, text)),
+  ];
+  return [
+    ...stated(
+      'Today',
+      today && `${today.machine} (${today.design}) at ${formatPercent(today.cpu)} CPU`,
+    ),
+    ['Margin', `${cpuTargetText(comparison)} at the peak`],
+    ...orNone(requirements),
+  ];
+}
+
+export function fileFacts({ requiredSurvival, checks, figures }: ReviewedTopology): Fact[] {
+  const isSite = figures?.ownSites.includes(figures.region);
+  const inTerms = (text: string) => (isSite ? text.replace('the region', 'the site') : text);
+  return orNone(requirementFacts(requiredSurvival, checks, inTerms));
+}
+
+function requirementFacts(
+  survival: RequiredSurvival | null,
+  checks: readonly Judgement[],
+  inTerms: (text: string) => string,
+): Fact[] {
+  const { loss, rto = null, rpo = null } = survival ?? {};
+  const others = checks.map(({ text }) => text).filter((text) => !SURVIVAL_CHECK.test(text));
+  return [
+    ...stated('Must survive losing', loss && inTerms(SURVIVED[loss])),
+    ...stated('Most downtime (RTO)', rto !== null && formatLimit(rto)),
+    ...stated('Most lost data (RPO)', rpo !== null && formatLimit(rpo)),
+    ...stated(survival ? 'Other requirements' : 'Requirements', others.join('; ')),
+  ];
+}
+
+function stated(name: string, value: string | 0 | false | null | undefined): Fact[] {
+  return value ? [[name, value]] : [];
+}
+
+function orNone(requirements: Fact[]): Fact[] {
+  return requirements.length > 0 ? requirements : [['Requirements', 'none but the load']];
+}
