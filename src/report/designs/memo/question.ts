@@ -9,6 +9,8 @@ import { findReviewed, formatLimit, SURVIVED } from '../review.ts';
 import { inTermsOf } from '../sites.ts';
 import type { Fact } from './memo.ts';
 
+type Loss = RequiredSurvival['loss'];
+
 /** These checks have facts of their own. */
 const SURVIVAL_CHECK = /^(host|zone|site|region) (survival|rto|rpo)/i;
 const AVAILABILITY_CHECK = /^availability \d/i;
@@ -22,7 +24,9 @@ export function designFacts(comparison: DesignComparison): Fact[] {
       'Availability',
       availability && `${Number.parseFloat(formatPercent(availability, 5))}%`,
     ),
-    ...requirementFacts(requiredSurvival, checks, (text) => inTermsOf(reviewed?.figures, text)),
+    ...requirementFacts(requiredSurvival, checks, (loss) =>
+      inTermsOf(reviewed?.figures, SURVIVED[loss]),
+    ),
   ];
   return [
     ...stated(
@@ -36,19 +40,20 @@ export function designFacts(comparison: DesignComparison): Fact[] {
 
 export function fileFacts({ requiredSurvival, checks, figures }: ReviewedTopology): Fact[] {
   const isSite = figures?.ownSites.includes(figures.region);
-  const inTerms = (text: string) => (isSite ? text.replace('the region', 'the site') : text);
-  return orNone(requirementFacts(requiredSurvival, checks, inTerms));
+  const describeLoss = (loss: Loss) =>
+    isSite && loss === 'region' ? 'a host or a site' : SURVIVED[loss];
+  return orNone(requirementFacts(requiredSurvival, checks, describeLoss));
 }
 
 function requirementFacts(
   survival: RequiredSurvival | null,
   checks: readonly Judgement[],
-  inTerms: (text: string) => string,
+  describeLoss: (loss: Loss) => string,
 ): Fact[] {
   const { loss, rto = null, rpo = null } = survival ?? {};
   const others = checks.map(({ text }) => text).filter((text) => !SURVIVAL_CHECK.test(text));
   return [
-    ...stated('Must survive losing', loss && inTerms(SURVIVED[loss])),
+    ...stated('Must survive losing', loss && describeLoss(loss)),
     ...stated('Most downtime (RTO)', rto !== null && formatLimit(rto)),
     ...stated('Most lost data (RPO)', rpo !== null && formatLimit(rpo)),
     ...stated(survival ? 'Other requirements' : 'Requirements', others.join('; ')),
