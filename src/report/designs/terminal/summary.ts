@@ -66,7 +66,7 @@ export function summaryText(comparison: Comparison, style: Style): string {
   const none: Block = [];
   let blocks = {
     answer: answerBlock(comparison, style, mainGuessesText(comparison)),
-    changes: notesOf(designHeadline(comparison, beside, false)),
+    changes: notesOf(designHeadline(comparison, beside, beside !== null)),
     beside: besideBlock(beside, comparison, style),
     purchase: none,
     table: none,
