@@ -37,7 +37,14 @@ slo: [latency.p99 < 50ms]`);
       return { kind, name: kind, utilization };
     });
     const latency = { all: { mean: 0, p99 }, read: null, write: null };
-    return { estimate: { resources, latency, sent: [], situation: { scenario } } };
+    return {
+      estimate: {
+        resources,
+        latency,
+        sent: [],
+        situation: { scenario, demand: { transactions: [] } },
+      },
+    };
   }
 
   /** Returns the favourite's index, or -1. A candidate is the list of its forecasts. */

@@ -165,7 +165,7 @@ test('a scenario gets the rate at which its own transactions cause that CPU', as
   const [run] = loadScenario(JSON.stringify({ name: 'own', servers: { pg1: {} }, workload })).runs;
   const [inputs, simulator] = [inputsOf({ server: 'db.r6g.large', cpu: '15%' }), localSimulator()];
   const designs = ['aurora'];
-  const { value } = await scenarioLoad(inputs, { run, seed: 1 }, simulator, designs);
+  const { value } = await scenarioLoad(inputs, { run, seed: 1, simulator, designs });
   const options = { ...QUICK, designs, ...value, ...wishesOf(inputs, value.today) };
   const compared = await compareDesigns(run, simulator, options);
   expect(compared.today).toMatchObject({ design: 'aurora', misfit: null });

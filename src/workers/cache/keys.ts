@@ -34,7 +34,7 @@ const runIds = new WeakMap<Run, string>();
 function runId(run: Run): string {
   const known = runIds.get(run);
   if (known !== undefined) return known;
-  const { locate: _, references: __, warnings, scenario, ...rest } = run;
+  const { locate: _, references: __, written: ___, warnings, scenario, ...rest } = run;
   const unplanned = { ...scenario, workload: { ...scenario.workload, plans: null } };
   const id = contentId([rest, unplanned, warnings.map(resultWarning)]);
   runIds.set(run, id);

@@ -41,7 +41,10 @@ export function writtenMemo(
   const passing = built.filter(({ status }) => status === 'meets');
   const assumed = assumptionRows(comparison.assumed);
   return {
-    question: first ? describeQuestion(first.figures, describeSubjects(built)) : '',
+    question: [
+      first ? describeQuestion(first.figures, describeSubjects(built)) : '',
+      ...(comparison.derivations ?? []),
+    ].join(' '),
     facts: first ? fileFacts(first) : [],
     recommendation: [describePassing(comparison), ...designs.map((each) => verdictText(each))],
     caveat: matchSentences(comparison).join(' '),

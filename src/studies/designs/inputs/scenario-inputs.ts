@@ -121,7 +121,10 @@ async function loadOnOwnServers(cpu: number, file: FileContext): Promise<Checked
 }
 
 /** Returns the load at the end of the growth. */
-async function scenarioLoad(inputs: Inputs, file: FileContext): Promise<Checked<ScenarioLoad>> {
+export async function scenarioLoad(
+  inputs: Inputs,
+  file: FileContext,
+): Promise<Checked<ScenarioLoad>> {
   if (inputs.cpu === undefined) return grownLoad(inputs, file);
   if (inputs.load) {
     const why =
