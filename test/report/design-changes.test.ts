@@ -139,3 +139,17 @@ test.each([
     expected.map((each) => expect.stringMatching(each)),
   );
 });
+
+test('a change states a peak that is no longer carried, and a group that loses', () => {
+  const having = (down, more) => ({
+    clientGroups: [group('app', 1), group('reports', 1)],
+    losses: [loss('host', down, 0, more)],
+  });
+  expect(changeOf(having(30, { carriesPeak: true }), having(30, { carriesPeak: false }))).toContain(
+    'the rest no longer carries the peak',
+  );
+  const affecting = (...names) => ({ affected: names.map((each) => ({ group: each })) });
+  expect(changeOf(having(1800, affecting('app')), having(40, affecting('app', 'reports')))).toMatch(
+    /downtime falls .* the downtime of `reports` rises from none/,
+  );
+});

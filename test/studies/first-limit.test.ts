@@ -60,3 +60,10 @@ test('inserts follow the load of each day', () => {
     1,
   );
 });
+
+test('a disk whose reads follow the data is full on a day, although the load stays', () => {
+  const period = { days: 100, scaleOn: (day) => ({ load: 1, data: 0.5 + day / 200 }) };
+  const gauges = [{ ...gauge('disk I/O', () => 0), useAt: (load, data) => 1.25 * load * data }];
+  const limit = findFirstLimit({ load: 100, gauges, stocks: [] }, period);
+  expect(limit).toMatchObject({ days: 60, load: 100, utilization: 0.625 });
+});

@@ -39,6 +39,8 @@ export type Harm = {
   readonly lostData: Figure;
   /** The downtime of each client group, if the column has groups. */
   readonly groups: ReadonlyMap<string, Figure>;
+  /** Whether the remaining servers carry the peak; absent or null if that is not known. */
+  readonly carriesPeak?: boolean | null | undefined;
 } | null;
 
 export function cpuFigure(utilization: number): Figure {
@@ -76,7 +78,7 @@ const NO_HARM: Harm = {
 
 /** Returns the harm of a row. The probe cannot time less than a second, so that counts as one. */
 export function harmOf(
-  row: ReviewRow,
+  row: ReviewRow & Pick<NonNullable<Harm>, 'carriesPeak'>,
   downtimeText = formatWorstDowntime(row),
   groups: readonly string[] = [],
 ): Harm {
@@ -103,6 +105,7 @@ export function harmOf(
       basis: lostSeconds.worst >= 1 ? basis.lostSeconds : undefined,
     },
     groups: new Map(groups.map((name) => [name, downtimeOf(name)])),
+    carriesPeak: row.carriesPeak,
   };
 }
 

@@ -161,16 +161,29 @@ function describeHarm(before: Harm, after: Harm): string {
   if (before === null) {
     const { downtime, lostData } = after;
     const lost = lostData.value > 0 ? `${lostData.text} of lost data` : 'no lost data';
-    return `it now recovers within ${downtime.text}, with ${lost}`;
+    const time = downtime.isLowerBound ? `after ${downtime.text}` : `within ${downtime.text}`;
+    const isDown = downtime.basis !== undefined || downtime.isLowerBound;
+    return `it now recovers ${isDown ? time : 'without downtime'}, with ${lost}`;
   }
   const downtime = describeMove(before.downtime, after.downtime);
   const lostData = describeMove(before.lostData, after.lostData);
-  const ofGroups = listMoves(before.groups, after.groups).flatMap(({ name, move }) =>
-    move ? `the downtime of ${quotedName(name)} ${move}` : [],
-  );
+  const overall = differenceOf(before.downtime, after.downtime)?.direction;
+  // A group that moves with the overall downtime needs no clause.
+  const ofGroups = [...before.groups].flatMap(([name, earlier]) => {
+    const later = after.groups.get(name);
+    const direction = later && differenceOf(earlier, later)?.direction;
+    if (!direction || direction === overall) return [];
+    return `the downtime of ${quotedName(name)} ${describeMove(earlier, later)}`;
+  });
+  const isPeakChanged =
+    typeof after.carriesPeak === 'boolean' && before.carriesPeak === !after.carriesPeak;
   return joinClauses([
-    ...(downtime ? [`downtime ${downtime}`] : ofGroups),
+    ...(downtime ? [`downtime ${downtime}`] : []),
+    ...ofGroups,
     ...(lostData ? [`lost data ${lostData}`] : []),
+    ...(isPeakChanged
+      ? [`the rest ${after.carriesPeak ? 'now' : 'no longer'} carries the peak`]
+      : []),
   ]);
 }
 

@@ -72,15 +72,19 @@ function listStockLimits(stocks: readonly Stock[], shareOf: (part: Part) => numb
 /** Returns the first gauge to reach its share as the load rises; null if none does. */
 function findLoadLimit(
   { load, gauges }: Usage,
-  { scaleOn }: Period,
+  { days, scaleOn }: Period,
   shareOf: (part: Part) => number,
 ): Found | null {
   const today = scaleOn(0);
-  const dayOf = (factor: number) =>
-    findFirstDay((day) => scaleOn(day).load >= factor, HORIZON_DAYS);
-  // A growing load meets the data of its day, of which less may be cached.
   const isGrowing = scaleOn(HORIZON_DAYS).load > today.load;
-  const dataAt = (factor: number) => (isGrowing ? scaleOn(dayOf(factor) ?? HORIZON_DAYS).data : 1);
+  const isReachedOn = (day: number): boolean =>
+    gauges.some((each) => each.useAt(today.load, scaleOn(day).data) >= shareOf(each));
+  const dayOfData = isGrowing ? null : findFirstDay(isReachedOn, HORIZON_DAYS);
+  const dayOf = (factor: number) =>
+    isGrowing ? findFirstDay((day) => scaleOn(day).load >= factor, HORIZON_DAYS) : dayOfData;
+  // A load meets the data of its day, of which less may be cached.
+  const dataAt = (factor: number) =>
+    scaleOn(dayOf(factor) ?? (isGrowing ? HORIZON_DAYS : days)).data;
   const sharesAt = (factor: number): number[] => {
     const data = dataAt(factor);
     return gauges.map((each) => each.useAt(factor, data) / shareOf(each));
@@ -96,7 +100,7 @@ function findLoadLimit(
     server: gauge.server,
     load: significant(factor * load, 3),
     days: dayOf(factor),
-    utilization: gauge.useAt(today.load, dataAt(today.load)),
+    utilization: gauge.useAt(today.load, today.data),
   };
 }
 
