@@ -39,6 +39,8 @@ const fileOptions = commands
   .flatMap((command) =>
     command.options
       .filter(({ flags, long }) => flags.endsWith('<file>') && !INPUT_OPTIONS.includes(long))
+      // It is refused beside a scenario, and has its own test.
+      .filter(({ long }) => long !== '--save-question')
       .map(({ long }) => [command.name(), long]),
   );
 const pgherd = (command, ...words) =>
@@ -61,6 +63,13 @@ test.each(fileOptions.filter(([, flag]) => flag !== '--output'))(
     expect(read(included)).toBe('work_mem = 8MB\n');
   },
 );
+
+test("compare --save-question refuses a user's file before it simulates", async () => {
+  const notes = write('notes', 'mine');
+  const words = ['compare', '--load', '10/s', '--save-question', notes];
+  expect(await pgherdInProcess(words)).toMatchObject(refusal('add --force'));
+  expect(read(notes)).toBe('mine');
+});
 
 test('an agent, a second scenario and the sources of an import are inputs too', async () => {
   const agent = write('agent.mjs', 'export function* failover() {}\n');
