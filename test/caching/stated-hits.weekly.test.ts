@@ -2,11 +2,14 @@
 import { describe, expect, test } from 'vitest';
 import { applicationRun, builtInSimulator } from '../../scripts/profiles/agreement.ts';
 import { keysForBuiltIn } from '../../src/components/cache/hit-ratio.ts';
+import { loadScenario } from '../../src/run/index.ts';
 import { assumptionsIn } from '../../src/scenario/assumptions/stored.ts';
 import { applicationScenario } from '../../src/studies/designs/application.ts';
 import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { prepareOrThrow, samplesOf } from '../../src/studies/experiments/executor.ts';
 import { cache as cacheStep } from '../../src/studies/ladder/cache.ts';
+import { localSimulator } from '../../src/studies/local-simulator.ts';
+import { review } from '../../src/studies/review/review.ts';
 import { expectNear, GIB } from '../studies/estimate/situation.ts';
 import { load, run } from './support.ts';
 
@@ -84,6 +87,18 @@ describe('the default', () => {
     expect(await loaded(more)).toEqual([stated, assumed]);
   });
 
+  test('follows keys if the cache lists a transaction of the user', () => {
+    const transactions = { my_lookup: 'SELECT * FROM users WHERE id = 1;' };
+    const clients = { app, own: { count: 1, rate: '10/s', run: 'my_lookup' } };
+    const statedFor = (names) => {
+      const cache = { c: { transactions: names } };
+      const file = { servers: { pg1: {} }, workload: { transactions, clients }, cache };
+      return loadScenario(JSON.stringify(file)).runs[0].scenario.caches.get('c').stated;
+    };
+    expect(statedFor(['my_lookup'])).toBeNull();
+    expect(statedFor('read_list')).toEqual({ hitRatio: 0.8, transactions: ['read_list'] });
+  });
+
   test('leaves reports to Postgres', () => {
     const values = applicationScenario(WEB);
     values.workload.transactions.report_bi = 'SELECT count(*) FROM comments;';
@@ -119,4 +134,42 @@ test('a comparison applies the ratio, lists it, and loses the cache with its zon
   expectNear(usual.share, 0.2 + 0.2 * 0.8, 0.1);
   expectNear(stated.share, 0.2 + 0.6 * 0.8, 0.1);
   expect([usual.isAssumed, stated.isAssumed]).toEqual([true, false]);
+});
+
+test('a design that must survive a lost host is sized for all reads', async () => {
+  const application = { ...WEB, load: 3000, reads: 0.95 };
+  const given = applicationRun(application, { drill: { survive: { loss: 'host' } } });
+  const { designs } = await compareDesigns(given, builtInSimulator, {
+    ...{ application, designs: ['rds-multi-az+cache'], scaling: false, isEstimate: true },
+  });
+  const { cpuUtilization, review: rows } = designs[0].figures;
+  const host = rows.find(({ loss }) => loss === 'host');
+  expectNear(cpuUtilization / host.cpuUtilization, 0.05 + 0.2 * 0.95, 0.25);
+  expect(host.carriesPeak).toBe(true);
+  expect(host.afterwards.lacks).toContain('failover');
+});
+
+test('a file does not survive the loss of a cache that its server needs', async () => {
+  const others = { count: 2, rate: '10/s', run: 'read', zone: 'b' };
+  const { runs } = load({
+    cache: {},
+    transactions: { heavy: 'SELECT sum(abalance) FROM pgbench_accounts;' },
+    clients: { readers: { count: 20, rate: '500/s', run: 'heavy', zone: 'a' }, others },
+    more: {
+      cache: {
+        main: { hit_ratio: '95%', zone: 'c', clients: 'readers' },
+        near: { hit_ratio: '50%', zone: 'b' },
+      },
+      network: { zones: { a: 'us-east-1', b: 'us-east-1', c: 'us-east-1' } },
+      hardware: { db: { cores: 2, memory: '8GB' } },
+      servers: { db: { zone: 'a' }, db2: { zone: 'b', standby_of: 'db' } },
+      drill: { survive: { loss: 'host' } },
+    },
+  });
+  const options = { depth: 'confirm', seed: 1, recovery: true } as const;
+  const { checks, recovery } = (await review(runs[0], options, localSimulator())).review;
+  expect(checks).toMatchObject([{ holds: false, brokenBy: ['host:cache.main'] }]);
+  const failed = recovery.losses.filter(({ carriesPeak }) => carriesPeak === false);
+  expect(failed.map(({ failure }) => failure)).toEqual(['host:cache.main', 'zone:c']);
+  expect(failed[0].afterwards.basis).toBe('simulated');
 });

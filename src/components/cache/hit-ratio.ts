@@ -22,8 +22,7 @@ export const ADDED_NAME = 'rows';
  * none for another workload. Reports and the user's own transactions stay with Postgres.
  */
 export function keysForBuiltIn(values: Readonly<Values>): Values {
-  const schema = String(valueAt(values, ['workload', 'schema']));
-  const kind = Object.values(WORKLOADS).find((each) => schema.startsWith(each.schema));
+  const kind = workloadIn(values);
   if (kind === undefined) return {};
   const scripts = valueAt(values, ['workload', 'transactions']);
   const names = Object.keys(isMap(scripts) ? scripts : {});
@@ -36,11 +35,24 @@ export function keysForBuiltIn(values: Readonly<Values>): Values {
   };
 }
 
-/** Completes the caches of a file with `builtin`, except those that list tables of rows. */
+function workloadIn(values: Readonly<Values>) {
+  const schema = String(valueAt(values, ['workload', 'schema']));
+  return Object.values(WORKLOADS).find((each) => schema.startsWith(each.schema));
+}
+
+/** Whether a cache has no hit ratio, and lists tables or other than built-in read requests. */
+function followsKeys(cache: Readonly<Values>, values: Readonly<Values>): boolean {
+  const reads = workloadIn(values)?.readScripts ?? {};
+  const listed = [cache['transactions'] ?? []].flat();
+  const listsOwn = listed.some((name) => !Object.hasOwn(reads, String(name)));
+  return !('hit_ratio' in cache) && ('tables' in cache || listsOwn);
+}
+
+/** Completes the caches of a file with `builtin`, except those that follow keys. */
 export function completeCaches(expansion: Expansion): void {
   const keys = keysForBuiltIn(expansion.value);
   for (const [name, given] of expansion.entries(['cache'])) {
-    if (!isMap(given) || ('tables' in given && !('hit_ratio' in given))) continue;
+    if (!isMap(given) || followsKeys(given, expansion.value)) continue;
     expansion.set(['cache', name], { ...keys, ...given });
     const written = expansion.get(['assumptions']) ?? [];
     if ('hit_ratio' in given || !('hit_ratio' in keys) || !Array.isArray(written)) continue;

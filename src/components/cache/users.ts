@@ -32,9 +32,13 @@ export function holds(
   return tables === null || tables.includes(name) || tables.includes(parent ?? name);
 }
 
-/** Returns the changes that remove the caches which `after` lacks, so that no client asks them. */
-export function removeLostCaches(before: Scenario, after: Scenario): Record<string, null> {
+/** Returns the changes that remove the caches which `after` lacks, and keep the others' clients. */
+export function removeLostCaches(before: Scenario, after: Scenario): Record<string, unknown> {
   const lost = [...before.caches.keys()].filter((name) => !after.caches.has(name));
-  if (lost.length > 0 && after.caches.size === 0) return { cache: null };
-  return Object.fromEntries(lost.map((name) => [`cache.${name}`, null]));
+  if (lost.length === 0) return {};
+  if (after.caches.size === 0) return { cache: null };
+  return Object.fromEntries([
+    ...lost.map((name) => [`cache.${name}`, null]),
+    ...[...after.caches].map(([name, { clients }]) => [`cache.${name}.clients`, clients]),
+  ]);
 }

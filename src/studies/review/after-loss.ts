@@ -31,6 +31,7 @@ import type { Judgement } from '../verdicts/judge.ts';
 import { listCovered } from '../verdicts/survival.ts';
 import type { DesignReviewRow, RequiredSurvival } from './result.ts';
 import {
+  cacheLossesLike,
   isReader,
   type Loss,
   lostProtections,
@@ -119,8 +120,43 @@ function resourcesAtLimit({ demand, topology, scenario, correction }: Situation)
  */
 export function withSurvivors(
   row: ReviewRow,
-  { need, peaks }: { need: Limits; peaks: readonly Estimate[] },
+  design: { need: Limits; peaks: readonly Estimate[] },
   simulated: readonly SimulatedState[] = [],
+  exact?: Loss,
+): DesignReviewRow {
+  const own = judgeLoss(row, design, simulated, exact);
+  if (exact || own.afterwards === null) return own;
+  const others = cacheLossesLike(row, design.peaks[0]!.situation).map((each) =>
+    judgeLoss(each, design, simulated, each),
+  );
+  return withStateOf(own, others.reduce(worseOf, own));
+}
+
+/** Returns the state that does not carry the peak, or else the busier one. */
+export function worseOf(one: DesignReviewRow, other: DesignReviewRow): DesignReviewRow {
+  const harmOf = ({ carriesPeak }: DesignReviewRow) => Number(carriesPeak === false);
+  const rise = (other.cpuUtilization ?? 0) - (one.cpuUtilization ?? 0);
+  return (harmOf(other) - harmOf(one) || rise) > 0 ? other : one;
+}
+
+/** Gives a row the state that the worst loss of its kind leaves. */
+export function withStateOf(own: DesignReviewRow, worst: DesignReviewRow): DesignReviewRow {
+  if (own.afterwards === null) return own;
+  const { carriesPeak, cpuUtilization, afterwards, lostServers } = worst;
+  // The loss of a cache alone must not hide the protections that a lost server takes away.
+  const lacks = afterwards && lostServers.length > 0 ? afterwards.lacks : own.afterwards.lacks;
+  return {
+    ...own,
+    carriesPeak,
+    cpuUtilization,
+    afterwards: afterwards && { ...afterwards, lacks },
+  };
+}
+
+function judgeLoss(
+  row: ReviewRow,
+  { need, peaks }: { need: Limits; peaks: readonly Estimate[] },
+  simulated: readonly SimulatedState[],
   exact?: Loss,
 ): DesignReviewRow {
   if (row.method === 'none')
@@ -195,8 +231,12 @@ export function statedChecks({
   return checks.filter(({ text }) => text !== defaultLimit);
 }
 
-/** Returns the situation after a loss, or after one of its kind that leaves fewer readers. */
+/**
+ * Returns the situation after a loss. Unless it names its place, another of its kind that leaves
+ * fewer readers stands for it.
+ */
 export function situationAfter(loss: Loss, situation: Situation): Situation {
+  if (loss.place !== undefined) return leftBy(loss, situation);
   const isOfAll = loss.loss === 'zone' && lacksZones(situation.scenario);
   const own: Loss = isOfAll ? { ...loss, loss: 'region' } : loss;
   return [own, ...lossesOf(own.loss, situation.topology)]

@@ -1,6 +1,6 @@
 /** Works out which servers are left after a loss, in which roles, and where the clients run. */
 
-import { daemonsOf } from '../../components/catalog.ts';
+import { cacheOf, daemonsOf } from '../../components/catalog.ts';
 import { awaitedByManager } from '../../components/failures/catalog.ts';
 import { managerOf } from '../../components/managers/catalog.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
@@ -14,6 +14,8 @@ import type { Protection, ReviewRow } from '../failover/review-row.ts';
 export type Loss = Pick<ReviewRow, 'loss' | 'lostServers' | 'method'> & {
   /** The standby that takes over; default a near one, preferably synchronous or without readers. */
   readonly successor?: string | undefined;
+  /** The host, zone or region that is lost, which may hold a cache but no server. */
+  readonly place?: string | undefined;
 };
 type Design = Pick<Situation, 'topology' | 'scenario'>;
 
@@ -73,17 +75,57 @@ export function scenarioAfter(loss: Loss, healthy: Scenario): Scenario {
 }
 
 /** Only a stated hit ratio tells how much load a lost cache leaves to the servers. */
-function withoutLostCaches({ loss, lostServers }: Loss, scenario: Scenario): Scenario {
-  const placeOf = (host: string): string | undefined => {
-    const { zone } = scenario.hosts.get(host)!;
-    if (loss === 'region') return regionOf(scenario, { zone });
-    return loss === 'zone' ? zone : host;
+function withoutLostCaches({ loss, lostServers, place }: Loss, scenario: Scenario): Scenario {
+  const placesOf = (host: string): (string | undefined)[] => {
+    const { zone, host: machine } = scenario.hosts.get(host)!;
+    if (loss === 'region') return [regionOf(scenario, { zone })];
+    return loss === 'zone' ? [zone] : [host, machine ?? host];
   };
-  const lost = lostServers.map((name) => placeOf(serverNamed(scenario, name).host));
+  const lost = lostServers.map((name) => placesOf(serverNamed(scenario, name).host)[0]);
+  if (place !== undefined) lost.push(place);
+  const isLeft = (host: string) => placesOf(host).every((each) => !lost.includes(each));
   const left = [...scenario.caches].filter(
-    ([, { stated, hosts }]) => !stated || hosts.some((each) => !lost.includes(placeOf(each))),
+    ([, { stated, hosts }]) => !stated || hosts.some(isLeft),
   );
-  return left.length < scenario.caches.size ? { ...scenario, caches: new Map(left) } : scenario;
+  if (left.length === scenario.caches.size) return scenario;
+
+  // A client group turns to another cache only if it restarts in another place.
+  const after = { ...scenario, caches: new Map(left) };
+  const hasMoved = ({ zone }: { zone: string }) =>
+    loss === 'region'
+      ? lost.includes(regionOf(scenario, { zone }))
+      : loss === 'zone' && lost.includes(zone);
+  const groups = [...scenario.workload.clients.values()];
+  const used = left.flatMap(([name, cache]) => {
+    const users = groups.filter(
+      (each) => cacheOf(hasMoved(each) ? after : scenario, each) === cache,
+    );
+    const clients = users.map((each) => each.name);
+    return clients.length > 0 ? [[name, { ...cache, clients }] as const] : [];
+  });
+  return { ...scenario, caches: new Map(used) };
+}
+
+/** Returns the losses of the same kind as `row` that take a cache with a stated hit ratio away. */
+export function cacheLossesLike(row: ReviewRow, design: Design): (ReviewRow & Loss)[] {
+  const { topology, scenario } = design;
+  if (row.loss !== 'host' && row.loss !== 'zone') return [];
+  const placeOf = (host: string): string => {
+    const { zone, host: machine } = scenario.hosts.get(host)!;
+    return row.loss === 'zone' ? zone : (machine ?? host);
+  };
+  const places = [...scenario.caches.values()].flatMap(({ stated, hosts }) => {
+    const own = new Set(stated ? hosts.map(placeOf) : []);
+    return own.size === 1 ? [...own] : [];
+  });
+  return [...new Set(places)].map((place) => {
+    const lost = topology.members.filter(
+      ({ name }) => placeOf(serverNamed(scenario, name).host) === place,
+    );
+    const loss = { ...row, place, lostServers: lost.map(({ name }) => name) };
+    const hasPrimary = lost.some(({ role }) => role === 'primary');
+    return hasPrimary ? loss : { ...loss, method: 'unaffected', needsPerson: false };
+  });
 }
 
 function clusterAfter(loss: Loss, primary: Member, design: Design): Member[] {
@@ -128,7 +170,7 @@ export function servingKey({ topology, scenario }: Design, healthy: Design): str
   );
   const wait = Math.max(awaitedRoundTrip({ topology, scenario }), awaitedRoundTrip(healthy));
   const hardware = primariesIn(topology).map(({ name }) => machineOf(scenario, name).name);
-  return JSON.stringify([routes, wait, hardware, scenario.caches.size]);
+  return JSON.stringify([routes, wait, hardware, [...scenario.caches.keys()]]);
 }
 
 /** Returns the longest round trip from a primary to its synchronous standby; 0 without one. */

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/kernel/index.ts';
 import { reestimated } from '../../../src/studies/estimate/estimate.ts';
 import { staleReadShareOf } from '../../../src/studies/estimate/staleness.ts';
+import { leftBy, withSurvivors } from '../../../src/studies/review/after-loss.ts';
 import { cpu, demandOf, estimateOf, expectNear, file, LONE, reads, writes } from './situation.ts';
 
 const KEY = { table: 't', rowsPerPage: 8, reads: 1, changes: 0, cpuSeconds: 0.001 };
@@ -62,4 +63,32 @@ test('under a hit ratio, a hit takes one round trip, and the misses make the tai
   expectNear(latency.all.mean, 0.75 * 0.0002 + 0.25 * (0.0006 + 0.001));
   expect(latency.all.p99).toBeGreaterThanOrEqual(0.0016);
   expect(latencies[0]).toEqual(latency.all);
+});
+
+/** All reads need 150% of the four cores. */
+const behind = (caches) =>
+  estimateOf(
+    demandOf([reads({ perSecond: 6000, cpu: cpu(0.001) })], { sessions: 90 }),
+    `${LONE}\ncache: ${JSON.stringify(caches)}`,
+  );
+const STATED = { hit_ratio: 0.8, zone: 'c' };
+
+test.each([
+  ['host', {}, false],
+  ['host', { replica: { zone: 'c' } }, true],
+  ['zone', {}, false],
+  ['zone', { replica: { zone: 'c' } }, false],
+  ['zone', { replica: { zone: 'b' } }, true],
+])('after a lost %s, a server behind a cache with %j carries the peak: %s', (loss, more, is) => {
+  const need = { checks: [], latencyFactors: new Map(), factorsAfterLoss: new Map() };
+  const row = { loss, method: 'unaffected', lostServers: [] };
+  const peaks = [behind({ rows: { ...STATED, ...more } })];
+  expect(withSurvivors(row, { need, peaks }).carriesPeak).toBe(is);
+});
+
+test('the clients of a lost cache turn to no other', () => {
+  const { situation } = behind({ first: STATED, second: STATED });
+  const [place] = situation.scenario.caches.get('first').hosts;
+  const loss = { loss: 'host', method: 'unaffected', lostServers: [], place };
+  expect(leftBy(loss, situation).scenario.caches.size).toBe(0);
 });

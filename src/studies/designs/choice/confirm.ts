@@ -17,7 +17,7 @@ import { expectedReview } from './expected-review.ts';
 import { offersLeft } from './offers-left.ts';
 import { designRun } from './outline.ts';
 import { findSlowRecovery } from './recovery-time.ts';
-import { requiredLosses } from './required-losses.ts';
+import { allRequiredLosses } from './required-losses.ts';
 import { type Confirmed, evidenceOf, hasMargin, type Trial, trialOf } from './trial.ts';
 
 /** Reviews one offer. Each call reuses the runs of the last. */
@@ -98,7 +98,7 @@ function reviewerFor(
     const place = async (template: Run) => (await build(template)).run;
     const known = { ...workload, transactions, jobs, place };
     const losses = {
-      rows: requiredLosses(need),
+      rows: allRequiredLosses(need),
       isExact: expectedReview(need).isExact,
       peaks: expected.peaks,
       leftBy: situationAfter,

@@ -13,7 +13,7 @@ import {
   mustSurvive,
   situationAfter,
 } from '../../review/after-loss.ts';
-import { servingKey } from '../../review/surviving-state.ts';
+import { cacheLossesLike, type Loss, servingKey } from '../../review/surviving-state.ts';
 import type { Need } from './appraisal.ts';
 import { expectedReview } from './expected-review.ts';
 
@@ -33,12 +33,18 @@ export function requiredLosses(need: Need): ReviewRow[] {
   return review.filter(({ loss, method }) => method !== 'none' && mustSurvive(scenario, loss));
 }
 
+/** Returns the required losses, and those of their kinds that take a cache away. */
+export function allRequiredLosses(need: Need): (ReviewRow & Loss)[] {
+  const design = { topology: need.outline.topology, scenario: need.run.scenario };
+  return requiredLosses(need).flatMap((row) => [row, ...cacheLossesLike(row, design)]);
+}
+
 /**
  * Judges the states that a design must survive. Without such a requirement, the loss of a replica
  * must still saturate no other server.
  */
 export function judgeLosses(need: Need, peaks: readonly Estimate[]): Aftermath {
-  const required = requiredLosses(need);
+  const required = allRequiredLosses(need);
   const all = peaks.flatMap(({ situation }) => {
     const losses = required.length > 0 ? required : lossesOf('replica', situation.topology);
     const seen = new Set([describeState(situation, situation)]);

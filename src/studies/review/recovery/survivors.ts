@@ -1,6 +1,7 @@
 /** Gives each loss of a file to `after-loss.ts`, with each standby that may take over. */
 
-import type { Server } from '../../../scenario/model.ts';
+import { daemonsOf } from '../../../components/catalog.ts';
+import type { Scenario, Server } from '../../../scenario/model.ts';
 import type { Baseline } from '../../baseline/baseline.ts';
 import { hasClosedLoop } from '../../baseline/rates.ts';
 import { calibratedBy, demandAt } from '../../estimate/calibration.ts';
@@ -13,7 +14,9 @@ import {
   mustSurvive,
   type SimulatedState,
   withPeakAfterLoss,
+  withStateOf,
   withSurvivors,
+  worseOf,
 } from '../after-loss.ts';
 import { latencyFactorsOf, p99Of } from '../latency.ts';
 import type { LoadRuns } from '../load.ts';
@@ -30,8 +33,10 @@ import {
   servingChecks,
 } from './surviving-run.ts';
 
+type Row = DesignReviewRow & { readonly part?: string | null };
+
 /** Returns a row with the state that its loss leaves at one peak. */
-type Judge = (row: DesignReviewRow, successor?: Server) => DesignReviewRow;
+type Judge = (row: Row, successor?: Server) => DesignReviewRow;
 
 /**
  * Adds the peak after each loss to the rows, and to the verdict on `drill.survive`. It is
@@ -54,12 +59,13 @@ export async function withPeaks(
   const peaks = await estimatePeaks(load, simulator);
   const rows = figures.losses
     .filter(({ loss, method }) => method !== 'none' && mustSurvive(scenario, loss))
+    .map((row) => ({ ...row, place: placeOf(row, scenario) }))
     .flatMap((row) => successorsOf(row).map((each) => ({ ...row, successor: each?.name })));
   const required = { rows, isExact: true, peaks, leftBy };
   const survivors = await runWorstSurvivors(required, load, simulator, options);
 
   const judges = judgesOf(load, peaks, survivors, options);
-  const judged = (row: DesignReviewRow): DesignReviewRow => {
+  const judged = (row: Row): DesignReviewRow => {
     const choices = successorsOf(row).map((successor) =>
       judges.map((judge) => judge(row, successor)).reduce(worseOf),
     );
@@ -71,8 +77,7 @@ export async function withPeaks(
   const review = figures.review.map((row) => {
     const own = judged(row);
     const ofKind = losses.filter(({ loss }) => loss === row.loss);
-    const { carriesPeak, cpuUtilization, afterwards } = ofKind.reduce(worseOf, own);
-    return own.afterwards ? { ...row, carriesPeak, cpuUtilization, afterwards } : own;
+    return withStateOf(own, ofKind.reduce(worseOf, own));
   });
   return {
     ...failures,
@@ -84,11 +89,11 @@ export async function withPeaks(
   };
 }
 
-/** Returns the state that does not carry the peak, or else the busier one. */
-function worseOf(one: DesignReviewRow, other: DesignReviewRow): DesignReviewRow {
-  const harmOf = ({ carriesPeak }: DesignReviewRow) => Number(carriesPeak === false);
-  const rise = (other.cpuUtilization ?? 0) - (one.cpuUtilization ?? 0);
-  return (harmOf(other) - harmOf(one) || rise) > 0 ? other : one;
+/** Returns the host, zone or region that a row loses; undefined if it stands for several. */
+function placeOf({ loss, part }: Row, scenario: Scenario): string | undefined {
+  const named = [...scenario.servers.values(), ...daemonsOf(scenario)];
+  const host = loss === 'host' ? named.find(({ name }) => name === part)?.host : undefined;
+  return host ?? part ?? undefined;
 }
 
 /** Returns the estimate of each peak, which the window of that peak has corrected. */
@@ -129,7 +134,8 @@ function judgesOf(
       const nameOf = (name: string) =>
         successor ? name.replace(`${successor.primary} `, `${successor.name} `) : name;
       const lostServers = stillLost(row, load.everyJob.baseline);
-      const exact = { ...row, lostServers, successor: successor?.name };
+      const place = placeOf(row, situation.scenario);
+      const exact = { ...row, lostServers, place, successor: successor?.name };
       return withSurvivors(row, { need: { ...limits, nameOf }, peaks: [fitted] }, states, exact);
     };
   });
