@@ -30,6 +30,7 @@ const SHARED = [
   ...['services/catalog.ts', 'services/lookup.ts', 'services/service.ts'],
   ...['workloads/catalog.ts', 'workloads/workload.ts', 'workloads/weight.ts'],
   ...['workloads/values.ts', 'workloads/sessions.ts', 'workloads/large-tables.ts'],
+  ...['workloads/expand.ts', 'workloads/groups.ts'],
   ...['formats/catalog.ts', 'formats/format.ts'],
   ...['storage/catalog.ts', 'storage/kind.ts', 'faults/catalog.ts', 'faults/definition.ts'],
 ].map((name) => FOLDER + name);
