@@ -288,7 +288,7 @@ export const SAMPLED_KEYS = KEYS.filter(({ path }) =>
 /** The sections that choose, label or judge runs, or that other commands or the SQL engine read. */
 const BESIDE_RUNS = new RegExp(
   '^(name|title|lesson|base|variants|sweep|sweep_expect|observe|expect|figures|conclusion|claims|' +
-    'hunt|drill|measured|steps|sessions)\\b',
+    'hunt|drill|compare|measured|steps|sessions)\\b',
 );
 
 /** Whether the model is meant to read a key, which `key-reads.weekly.test.ts` then checks. */

@@ -106,7 +106,7 @@ test.each([
   [['--designs', 'single', '--load', 'fast'], /such as 2000\/s/],
   [['--designs', 'auroa'], /did you mean aurora/],
   [['--designs', 'single', '--availability', '999'], /such as 99.95%/],
-  [['shop.yaml', 'other.yaml', '--load', '5/s'], /several files; state it in the files/],
+  [['shop.yaml', 'other.yaml', '--data', '5GB'], /several files; state it in the files/],
   [['--instance', 'r8g.lage'], /such as r8g.large/],
   [['--utilization', '200%'], /such as 70%/],
   [['--designs', 'rds', '--workers', '4'], /add citus/],
