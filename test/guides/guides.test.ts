@@ -37,6 +37,8 @@ function scenariosOf(text, folder) {
     const value = parse(yaml);
     if (name?.endsWith('.yml')) return [];
     if (block.options.startsWith('into=')) {
+      // A command has written its file, so only `docs.weekly.test.ts` can try it.
+      if (!isScenario(last)) return [];
       last = merged(last, value);
       return stringify(last);
     }
