@@ -160,16 +160,16 @@ test('idle connections are no limit', async () => {
   expect(beside.load / alone.load).toBeCloseTo(1, 1);
 });
 
-test('a compute that autoscales is full only at its largest size', async () => {
+test('a compute that autoscales has a limit only if it ran at its largest size', async () => {
   const from = (min: number) => ({
     neon: { pg1: { compute_units: { min, max: 4 } } },
     app: { count: 30 },
   });
-  const { resource, load } = await limitOf(from(1), 4000);
+  expect(await limitOf(from(1), 4000)).toBeUndefined();
+  const { resource, load } = await limitOf(from(4), 30_000);
   const { name, utilization } = await busiestAt(from(4), 0.85 * load);
   expect([resource, name]).toEqual(['CPU', 'pg1 CPU']);
-  // The least size alone would give under 0.25. One core works less efficiently, so this errs low.
-  expect(utilization).toBeGreaterThan(0.5);
+  expect(utilization).toBeGreaterThan(0.72);
   expect(utilization).toBeLessThan(0.98);
 });
 

@@ -76,9 +76,7 @@ export function listGauges(peak: PeakEvidence, margin: Margin): Gauge[] {
     const done = window ? completedShare(offered, window, server) : 1;
     const scaleOf = (kind: Resource['kind']): number => {
       if (!window || isDisturbed || (isCorrected && (kind === 'cpu' || kind === 'disk'))) return 1;
-      // At its largest size, a CPU is as busy at a proportionally higher load.
-      const load = kind === 'cpu' ? done / shareOfLargest(window, server) : done;
-      const { name, utilization = 0 } = listAt(load, 1).findLast((r) => r.kind === kind) ?? {};
+      const { name, utilization = 0 } = listAt(done, 1).findLast((r) => r.kind === kind) ?? {};
       const used = measured.find((each) => each.name === name)?.utilization ?? 0;
       const isTelling = utilization > 0 && Math.max(used, utilization) > TELLING_UTILIZATION;
       return isTelling ? used / utilization : 1;
@@ -93,8 +91,7 @@ export function listGauges(peak: PeakEvidence, margin: Margin): Gauge[] {
 
   const names = new Set(estimateAt(1, 1).flatMap((own) => own.map(({ name }) => name)));
   const all = window ? measured : offered.resources.map((each) => ({ ...each, subject: '' }));
-  const isShrunk = window && topology.members.some(({ name }) => shareOfLargest(window, name) < 1);
-  const areWaitsUsual = !isDisturbed && !isShrunk;
+  const areWaitsUsual = !isDisturbed && !isShrunk(peak);
   const others = all
     .filter((each) => !names.has(each.name) && (areWaitsUsual || isDevice(each)))
     .map((each): Gauge => {
@@ -159,6 +156,12 @@ function busyPart(connections: Resource, { run, result }: Sample): Resource {
   const most = run.scenario.servers.get(subject)?.settings.max_connections ?? Infinity;
   const busy = own.amount('active') + own.amount('idle_in_transaction');
   return { ...connections, utilization: busy / most };
+}
+
+/** Whether a server that resizes itself has run below its largest size. */
+export function isShrunk({ window, offered }: PeakEvidence): boolean {
+  const { members } = offered.situation.topology;
+  return window !== undefined && members.some(({ name }) => shareOfLargest(window, name) < 1);
 }
 
 /** Returns the size at which a server has run, as a share of the size that it can scale to. */

@@ -18,7 +18,7 @@ import type { Margin } from '../margin.ts';
 import type { Period } from '../period.ts';
 import { hasSteadySize } from '../size-section.ts';
 import type { Stock, Usage } from './first-limit.ts';
-import { listGauges, loadIn, type PeakEvidence } from './gauges.ts';
+import { isShrunk, listGauges, loadIn, type PeakEvidence } from './gauges.ts';
 import { diskSpaceOf, storageOf } from './space.ts';
 
 /** Returns each peak's window, with the estimate that it has corrected. */
@@ -39,8 +39,11 @@ export function usageIn(
   margin: Margin,
   period: Period,
 ): Usage {
+  const load = Math.max(...peaks.map(({ offered }) => loadIn(offered)));
+  // A run at a smaller size does not show the load at which the largest is full.
+  if (peaks.some(isShrunk)) return { load, gauges: [], stocks: [] };
   return {
-    load: Math.max(...peaks.map(({ offered }) => loadIn(offered))),
+    load,
     gauges: peaks.flatMap((each) => listGauges(each, margin)),
     stocks: listStocks(baseline, period),
   };
