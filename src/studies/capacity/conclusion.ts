@@ -57,7 +57,9 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
   const { low, high } = bracketOf(windows);
   const isFlat = isClosed && !failed && found !== null && (found !== low || isPlateau(windows));
   const next = failed ?? (isFlat ? null : high);
-  const today = all.find(({ factor, passes }) => factor === 1 && !passes) ?? windows[0]!;
+  const today =
+    all.find(({ factor, passes, peakAt }) => factor === 1 && !passes && peakAt === peak.peakAt) ??
+    windows[0]!;
   const shown = capacity ?? next!;
   const limit = next ?? shown;
   const screened = capacity ? peak.nearest(capacity.factor) : shown;

@@ -79,7 +79,9 @@ async function reviewOrThrow(
     scaled.get(factor) ?? (await prepareOrThrow(simulator, { run: own.run, load: factor }));
   scaled.set(factor, whole);
   const runsWhole = only ? only.stage === 'whole' : affordable.runsWhole(own, factor);
-  const stop = stopRuleOf({ kind: isFull ? 'full' : 'whole', factor });
+  const clocks = stages.includes('jobs') ? await clocksAt(search, factor, whole, only) : [];
+  const hasToday = clocks.some(({ load }) => load && significant(factor * load, 12) === 1);
+  const stop = stopRuleOf({ kind: isFull ? 'full' : 'whole', factor: hasToday ? 1 : factor });
   const atLimit: AtLimit = {
     stages,
     seeds: only || affordable.replacesSeeds(factor) ? 'one' : isFull ? 'all' : 'affordable',
@@ -92,7 +94,6 @@ async function reviewOrThrow(
     marginOf: (added) => leastMargin(probeOf(search, factor, added).trial),
   };
 
-  const clocks = stages.includes('jobs') ? await clocksAt(search, factor, whole, only) : [];
   const usesPeaks = stages.includes('cycles');
   const known = {
     ...(await workloadAt(search, usesPeaks ? factor : null)),
