@@ -37,9 +37,10 @@ export function listServerLines(
   const primaries = members.filter(({ role }) => role === 'primary').length;
   const standbys = counted(members.length - primaries, 'standby').replace(/^0/, 'no');
   const sites = counted(new Set(members.map(({ zone }) => zone)).size, 'site');
-  const limit = need.leastIops
-    ? 'slower drives stall on write-back'
-    : `at most ${formatPercent(need.margin.disk)} busy`;
+  const limit =
+    (need.leastIops ?? 0) > needs.iops / need.margin.disk
+      ? 'slower drives stall on write-back'
+      : `at most ${formatPercent(need.margin.disk)} busy`;
   const dwpd = significant(needs.ratedBytesPerDay / drives.usableBytes, 2);
   const written = formatBytes(needs.writtenBytesPerDay);
   const parity = describeParity(drives, needs, need.margin.disk);
