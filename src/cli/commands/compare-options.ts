@@ -95,7 +95,7 @@ const HELP: Record<Input, readonly [string, string]> = {
   ],
   replicas: [
     'n',
-    'add this many read replicas to each design, or auto for the cheapest number (default: 0)',
+    'add this many read replicas, or auto for the cheapest (default: as needed, 0 with --designs)',
   ],
   workers: [
     'n',
