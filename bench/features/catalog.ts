@@ -106,7 +106,7 @@ const CHOICES = {
 const ANSWERS: Input = {
   describe: (size) => `${3 * size} answers`,
   write(folder, size) {
-    mkdirSync(join(folder, 'answers'));
+    mkdirSync(join(folder, 'class'));
     for (let student = 0; student < 3 * size; student++) {
       let rest = student;
       const changes = Object.entries(CHOICES).map(([path, values]) => {
@@ -116,7 +116,7 @@ const ANSWERS: Input = {
       });
       const view = packView([{ variant: 'base', seed: null, changes }]);
       const link = `file:///course.html#keep-every-commit&view=${view}`;
-      writeFileSync(join(folder, 'answers', `${student}.txt`), link);
+      writeFileSync(join(folder, 'class', `${student}.txt`), link);
     }
   },
 };
@@ -149,7 +149,7 @@ export const FEATURES: readonly Feature[] = [
     input: STATEMENTS,
     command: () => 'import schema.sql statements.json --period 60s --cores 4 -o imported.yaml',
   },
-  { name: 'mark', input: ANSWERS, command: () => 'mark failover-loss answers' },
+  { name: 'mark', input: ANSWERS, command: () => 'mark failover-loss class' },
   { name: 'property', input: CLUSTER, library: () => `property ${SCENARIO} ${SCHEDULES}` },
   {
     name: 'player',
