@@ -204,6 +204,13 @@ describe('own hardware in a file', () => {
     expect(bought.purchase.quotePasses).toBe(true);
   });
 
+  test('is not told to buy more than a small machine that has the margin', async () => {
+    const small = { hardware: { db: { cores: 2, memory: '4GB', price: 20 } } };
+    const { server, lines } = (await reviewed(small, 200)).purchase;
+    expect([server.cores, server.memoryBytes]).toEqual([2, 4 * 2 ** 30]);
+    expect(JSON.stringify(lines)).not.toContain('4 GB a core');
+  });
+
   test('a rented server gets no specification', async () => {
     const { purchase } = await reviewed({ hardware: { db: { instance: 'm7g.large' } } }, 100);
     expect(purchase).toBeUndefined();

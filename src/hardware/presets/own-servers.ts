@@ -9,7 +9,7 @@ export const OWN_CPU = 'AMD EPYC 9004 or 9005';
 /** The core counts of one socket, and the GiB of an even number of equal memory modules. */
 const CORES = [8, 16, 24, 32, 48, 64, 96, 128];
 const MEMORY = [32, 64, 96, 128, 192, 256, 384, 512, 768, 1152, 1536];
-const LEAST_GIB_PER_CORE = 4;
+export const LEAST_GIB_PER_CORE = 4;
 
 /** The usual capacities of data centre NVMe drives, by their rated drive writes per day. */
 export const DRIVE_CLASSES = [

@@ -1,7 +1,12 @@
 /** Writes the lines of a specification for the database servers, and checks a quote by them. */
 
-import { DRIVE_IOPS, OWN_SERVERS } from '../../../hardware/presets/own-servers.ts';
+import {
+  DRIVE_IOPS,
+  LEAST_GIB_PER_CORE,
+  OWN_SERVERS,
+} from '../../../hardware/presets/own-servers.ts';
 import { lastingRate } from '../../../hardware/presets/volume.ts';
+import { GIB } from '../../../hardware/sizes.ts';
 import {
   counted,
   formatBytes,
@@ -155,13 +160,15 @@ function explainCpu({ need, machine }: Sized, { cpu }: Needs): string {
   return `${formatWhole(load)}/s of ${each} ms use ${busy}; ${bound}`;
 }
 
-function explainMemory({ need: { current }, busiest }: Sized): string {
+function explainMemory({ need: { current }, busiest, machine }: Sized): string {
   const { workingSet, dataBytes } = current;
   const kept = keptMemoryBytes(current);
   const hits = `${formatPercent(busiest.hitRatio, 1)} cache hits`;
   const cached = workingSet ? `${formatBytes(workingSet.share * dataBytes)} in active use` : hits;
   const todays = kept > 0 ? `, today’s ${formatBytes(kept)}` : '';
-  return `${cached}${todays}; buy 4 GB a core`;
+  // The user's own machine may have less than a listed one.
+  const hasUsual = machine.memoryBytes >= LEAST_GIB_PER_CORE * GIB * machine.cores;
+  return `${cached}${todays}${hasUsual ? `; buy ${LEAST_GIB_PER_CORE} GB a core` : ''}`;
 }
 
 function explainSpace({ need: { current, growthDays } }: Sized, { diskBytes }: Needs): string {

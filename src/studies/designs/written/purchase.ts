@@ -43,8 +43,9 @@ export function specifyPurchase(evidence: LoadEvidence, period?: Period): Purcha
   const days = period?.days ?? ((current.bytesPerDay > 0 && growthDays) || USUAL_DAYS);
   const quoted = sizedOn(need, names, peaks);
   const listed = chooseServer(quoted, names, peaks);
-  // The file's own machine can be larger than any listed one.
-  const chosen = listed.shortfall !== null && quoted.shortfall === null ? quoted : listed;
+  // The file's own machine can be smaller or larger than any listed one.
+  const isOwnBetter = listed.shortfall !== null || isSmallerThan(quoted, listed);
+  const chosen = isOwnBetter && quoted.shortfall === null ? quoted : listed;
   const server = specifyServer(chosen, days);
   const items = evidence.runs.billed.result.bill ?? [];
   const isDiskUnsized = !statesSize(run, quoted.machine);
@@ -65,6 +66,13 @@ export function specifyPurchase(evidence: LoadEvidence, period?: Period): Purcha
     lines,
     quotePasses: lines.every(({ quote: check }) => check?.passes !== false),
   };
+}
+
+/** Whether a machine has at most the cores and the memory of another, and still enough memory. */
+function isSmallerThan({ machine: { cores, memoryBytes }, need }: Sized, other: Sized): boolean {
+  const { machine } = other;
+  const hasMemory = memoryBytes >= wantedMemoryBytes(need.current);
+  return hasMemory && cores <= machine.cores && memoryBytes <= machine.memoryBytes;
 }
 
 /** Returns the servers on described machines that have a price, or are in the user's own sites. */
