@@ -83,6 +83,7 @@ export class Stream<M> implements Traffic, Probing {
     const { path, packets, receiver: endpoint } = this;
     packets.sent++;
     const leaves = this.leave(bytes);
+    this.weigh(message, bytes);
     const packet: Packet<M> = { endpoint, message, ending, leaves, bytes, via: null };
     if (this.sender.isMisled) this.refuse(leaves);
     else if (this.stalled) {
@@ -106,6 +107,18 @@ export class Stream<M> implements Traffic, Probing {
         this.firstArrived = true;
       }
     }
+  }
+
+  /**
+   * Counts a message in bills with the weight of the connection's latest request. Requests carry
+   * their weights, so the rule also holds behind a proxy or a pooler.
+   */
+  private weigh(message: unknown, bytes: number): void {
+    const { sender } = this;
+    const own = (message as { readonly jobWeight?: number | null } | null)?.jobWeight;
+    if (own !== undefined) sender.jobWeight = own;
+    this.receiver.jobWeight = sender.jobWeight;
+    if (sender.jobWeight !== null) this.path.countAsJob(bytes, sender.jobWeight);
   }
 
   /** Draws the one-way delay of a packet that is sent now. */
@@ -200,6 +213,7 @@ export class Stream<M> implements Traffic, Probing {
     if (this.stalled || !path.isFree || !this.reverse.open || receiver.gone) return false;
     if (this.window?.takes(packet.bytes ?? 0, at) === false) return false;
     path.count(packet.bytes ?? 0);
+    this.weigh(packet.message, packet.bytes ?? 0);
     packet.via = packet.endpoint;
     packet.endpoint = receiver;
     packet.leaves = at;

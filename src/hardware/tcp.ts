@@ -88,6 +88,8 @@ export class Endpoint<M> {
   isMisled = false;
   /** The peer's host has given up the address, and drops the packets for it. */
   isUnrouted = false;
+  /** The weight in bills of what this end sends, if that is a job's work; see `Stream.weigh`. */
+  jobWeight: number | null = null;
   /** The connection was reset or timed out. The owner has been notified; the peer will not be. */
   private lost = false;
 

@@ -176,8 +176,8 @@ export class MetricSheet {
   readonly bill: BillItem[] = [];
   /** The dollars of `bill` that are extrapolated from a time with a fault or a rare job. */
   billedWithFault = 0;
-  /** A recurring job that has not finished. Its whole usage is unknown, so no job is weighted. */
-  unfinishedJob: string | null = null;
+  /** Whether the run ends during a recurring job, whose weight would understate its WAL. */
+  isInDiscountedJob = false;
   /** How long the run was observed after its warm-up. */
   readonly elapsed: Nanoseconds;
 

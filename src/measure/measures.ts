@@ -57,8 +57,6 @@ export interface Measured {
   readonly bill: BillItem[];
   /** The dollars of `bill` that are extrapolated from a time with a fault or a rare job. */
   readonly billedWithFault: number;
-  /** See `MetricSheet.unfinishedJob`. */
-  readonly unfinishedJob: string | null;
   readonly ledger: LedgerReport;
   /** The first lost commits. */
   readonly losses: LostCommit[];
@@ -191,8 +189,7 @@ export class Measures {
     }
     this.shared.failovers.conclude();
     const sheet = new MetricSheet(Math.max(0, clock.now - warmup));
-    sheet.unfinishedJob =
-      this.run.groups.find((each) => each.isInDiscountedJob)?.options.name ?? null;
+    sheet.isInDiscountedJob = this.run.groups.some((each) => each.isInJob && each.jobWeight! < 1);
     for (const meter of this.meters) meter.report(sheet);
     this.alerts.report(sheet, clock.now);
     const unserved = unservedRequests(this.run, this.shared.inFlight, sheet);
@@ -230,7 +227,6 @@ export class Measures {
       bands: this.times?.bands ?? [],
       bill: sheet.bill,
       billedWithFault: sheet.billedWithFault,
-      unfinishedJob: sheet.unfinishedJob,
       ledger,
       losses: [...ledger.losses],
       failovers,

@@ -13,7 +13,7 @@ import type { StatementMeter } from '../postgres/protocol/statement-meter.ts';
 import type { WalStatus } from '../postgres/wal/retention.ts';
 import type { Branch } from '../postgres/wal/timeline.ts';
 import type { ShardedDatabase } from '../sharding/nodes.ts';
-import type { ClientGroupOptions } from '../workload/clients.ts';
+import type { ClientGroupOptions, Progress } from '../workload/clients.ts';
 import type { WorkloadEvents } from '../workload/events.ts';
 import type { Script } from '../workload/script.ts';
 import type { Session } from '../workload/session.ts';
@@ -311,7 +311,8 @@ export interface ObservedGroup {
   readonly sessions?: readonly Session[];
   /** The factor with which bills count a job's usage; null for steady load. */
   readonly jobWeight?: number | null;
-  readonly isInDiscountedJob?: boolean;
+  readonly isInJob?: boolean;
+  readonly progress?: Progress;
   readonly queueLength: number;
 }
 

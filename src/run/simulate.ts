@@ -10,6 +10,7 @@ import type { AlertRule } from '../measure/alerts.ts';
 import { OperationHistory } from '../measure/history/history.ts';
 import { untestedWarnings } from '../measure/invariants/untested.ts';
 import { type Measured, Measures } from '../measure/measures.ts';
+import { hasUsageCharges } from '../measure/metrics/cost.ts';
 import { downtimesOf } from '../measure/outages/downtime.ts';
 import { type Metrics, metricsFrom } from '../measure/reading.ts';
 import { resolveMetric } from '../measure/resolve.ts';
@@ -27,7 +28,7 @@ import { gapNamesField } from '../scenario/lint/warning-names.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
 import { resultWarning } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
-import { faultBillWarnings } from './billing/fault-warnings.ts';
+import { faultBillWarnings, unbilledJobWarnings } from './billing/fault-warnings.ts';
 import { regionWarnings } from './billing/region-warnings.ts';
 import { commitmentWarnings, unusedPriceWarnings } from './billing/tariff.ts';
 import { countPilots } from './build/pilot-work.ts';
@@ -202,7 +203,11 @@ export function simulateAlike(
         ...transients.warnings(),
         ...billWarnings(scenario, measured.bill),
       ];
-  const gaps = gapsOfRun(scenario, ofLimits, record);
+  const ofJobs = unbilledJobWarnings(scenario, hasUsageCharges(observed.charges), (name) => {
+    const { requestedAt, isInJob } = world.groups.find(({ options }) => options.name === name)!;
+    return { hasBegun: requestedAt >= observed.warmup, isUnfinished: isInJob };
+  });
+  const gaps = gapsOfRun(scenario, [...ofLimits, ...ofJobs], record);
   const invariants = invariantsWithGaps(measured.invariants, gaps);
   const figures = {
     metrics: record,
@@ -259,7 +264,8 @@ export function simulateAlike(
               ...deadConnectionWarnings(scenario, world, record, measured.outages),
               ...(isBrief || scenario.faults.length > 0 ? [] : untestedWarnings(invariants)),
               ...ofLimits,
-              ...faultBillWarnings(record, measured),
+              ...(isOfStudy ? [] : ofJobs),
+              ...faultBillWarnings(record, measured.billedWithFault),
               ...regionWarnings(world.observed.charges),
               ...unusedPriceWarnings(scenario, world.observed.charges),
               ...commitmentWarnings(scenario, world.observed.charges),

@@ -27,7 +27,7 @@ import { evenDraws } from './even-draws.ts';
 import type { WorkloadEvents } from './events.ts';
 import { HikariPool } from './hikari-pool.ts';
 import type { KeySource } from './idempotency.ts';
-import { isJob, type JobTiming, jobWeight } from './job-weight.ts';
+import { jobWeight } from './job-weight.ts';
 import type { Interval, Schedule } from './load-curve.ts';
 import { PoolEntry, type PoolOptions, type SessionPool } from './pool.ts';
 import { QueuePool } from './queue-pool.ts';
@@ -103,6 +103,12 @@ export interface WorkloadContext {
   readonly events: WorkloadEvents;
 }
 
+/** See `ClientGroup.progress`. */
+export interface Progress {
+  readonly done: number;
+  readonly due: number;
+}
+
 /** A transaction that has arrived. */
 export interface Arrival {
   readonly at: Nanoseconds;
@@ -143,10 +149,13 @@ export class ClientGroup {
   readonly closesAt: Nanoseconds;
   /** The factor with which bills count the group's usage; null if it is steady load. */
   readonly jobWeight: number | null;
+  /** For bills: the transactions that have succeeded, and the time of the latest request. */
+  completed = 0;
+  requestedAt: Nanoseconds = -1;
+  private arrived = 0;
   /** Whether sessions with a route connect when they start, and not when they need a server. */
   opensConnections = false;
   private isDown = false;
-  private readonly timing: JobTiming;
   private readonly random: Random;
   private readonly totalWeight: number;
   private evenDraw: (() => number) | undefined;
@@ -174,9 +183,10 @@ export class ClientGroup {
     for (let i = 0; i < options.sessions; i++) this.sessions.push(new Session(this, i));
     const { measured, every = null, sessions: count, starts } = options;
     const firstTicks = this.sessions.flatMap(({ ticks }) => ticks?.current ?? []);
-    this.timing = { job: options.schedule?.job ?? null, every, count, starts };
+    const timing = { job: options.schedule?.job ?? null, every, count, starts };
     this.jobWeight =
-      options.jobWeight ?? (measured ? jobWeight(this.timing, measured, firstTicks) : null);
+      options.jobWeight ?? (measured ? jobWeight(timing, measured, firstTicks) : null);
+    for (const { connections } of this.sessions) connections.jobWeight = this.jobWeight;
     for (const session of this.sessions) context.sim.spawn(session.run(), this.processes);
     options.host.onPowerOn(() => this.start());
     const { rate, schedule } = options;
@@ -216,11 +226,25 @@ export class ClientGroup {
     return this.waiting.length;
   }
 
-  /** Whether an execution is under way that its weight would discount as if it were whole. */
-  get isInDiscountedJob(): boolean {
-    const weight = this.jobWeight ?? 1;
-    if (weight === 0 || weight >= 1 || !isJob(this.timing)) return false;
+  /** Whether an execution is under way that its weight counts as if it were whole. */
+  get isInJob(): boolean {
+    const { every, schedule } = this.options;
+    if (!this.jobWeight || !(every || schedule?.job?.lasts === null)) return false;
     return this.sessions.some(({ activity }) => activity !== 'idle');
+  }
+
+  /**
+   * Running totals whose ratio falls with the group's throughput while it is held up. Random
+   * arrivals and think times do not move that ratio.
+   */
+  get progress(): Progress {
+    const { rate, every, think } = this.options;
+    const { now } = this.context.sim;
+    const total = (of: (session: Session) => number) =>
+      this.sessions.reduce((sum, session) => sum + of(session), 0);
+    if (rate !== null) return { done: this.completed, due: this.arrived };
+    if (every) return { done: this.completed, due: total(({ ticks }) => ticks!.countUntil(now)) };
+    return { done: think?.mean ? total(({ timePaused }) => timePaused) : this.completed, due: now };
   }
 
   /** Whether the sessions go on: until the group ends, and then briefly for queued arrivals. */
@@ -322,6 +346,8 @@ export class ClientGroup {
     const script = this.drawScript();
     const next = this.nextIdle();
     events.invoked.emit(-1 - index, script.index);
+    this.arrived++;
+    this.requestedAt = sim.now;
     this.waiting.push({ at: sim.now, script });
     if (this.isDown) this.sessions[0]!.failArrivals(APPLICATION_DOWN);
     else if (next) sim.wake(next.process, next.ticket);

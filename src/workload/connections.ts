@@ -43,6 +43,8 @@ export class Connections {
   deadline: Nanoseconds | null = null;
   /** For observers: the socket that is being opened, and the host that it tries, if it has one. */
   opening: { readonly endpoint: Endpoint<WireMessage>; readonly to: Host | null } | null = null;
+  /** The weight with which bills count the traffic of logging in; null for steady load. */
+  jobWeight: number | null = null;
   private inbox: Mailbox<Packet<WireMessage>>;
   private all: readonly Connection[];
   private used: Connection;
@@ -122,6 +124,7 @@ export class Connections {
     used.isOld = false;
     const onAttempt = (endpoint: Endpoint<WireMessage>, to: Host | null) => {
       this.opening = { endpoint, to };
+      endpoint.jobWeight = this.jobWeight;
     };
     const { host } = this.options;
     const opened = yield* open(network, host, inbox, options, random, onReady, onAttempt);
@@ -154,12 +157,7 @@ export class Connections {
     this.wasUnsent = false;
     this.cancelsAt = now + queryTimeout;
     this.closesAt = this.byDeadline(now + socketTimeout);
-    const endpoint = this.used.endpoint!;
-    const bytes = requestBytes(message, this.options.isSimple);
-    endpoint.send(message, bytes);
-    const weight =
-      (message.type === 'batch' ? message.segments[0]?.[0] : message)?.jobWeight ?? null;
-    if (weight !== null) endpoint.countAsJob(bytes, weight);
+    this.used.endpoint!.send(message, requestBytes(message, this.options.isSimple));
   }
 
   /** Sends an empty query to check that the server replies within the timeout. */

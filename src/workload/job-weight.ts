@@ -27,17 +27,18 @@ export function isJob({ job, every, count }: JobTiming): boolean {
 
 /**
  * Returns a group's weight, or null if it is part of the steady load. With `every`, `firstTicks`
- * has the time at which each session first runs.
+ * has the time at which each session first runs: many that start together work as rarely as one.
  */
 export function jobWeight(
   timing: JobTiming,
   measured: Interval,
-  firstTicks: readonly Nanoseconds[] = [timing.starts],
+  firstTicks: readonly Nanoseconds[] | null = null,
 ): number | null {
   const { job, every } = timing;
   if (job) return scheduledWeight(job, measured);
-  if (every === null || !isJob(timing)) return null;
-  const firsts = new Set(firstTicks);
+  const firsts = new Set(firstTicks ?? [timing.starts]);
+  if (every === null || !isJob(firstTicks ? { ...timing, count: firsts.size } : timing))
+    return null;
   const ticksBefore = (time: Nanoseconds) =>
     firsts.values().reduce((sum, first) => sum + Math.max(0, Math.ceil((time - first) / every)), 0);
   const { from, to } = measured;

@@ -50,6 +50,9 @@ export class Session {
   /** The start and the length of the script's current sleep; the length is 0 outside of one. */
   private sleepsFrom: Nanoseconds = 0;
   private sleepsFor: Nanoseconds = 0;
+  /** The sum of the random pauses so far, and the end of the latest. */
+  private pauses: Nanoseconds = 0;
+  private pausesUntil: Nanoseconds = 0;
   /** The session's number across all groups. */
   readonly number: number;
   private readonly group: ClientGroup;
@@ -227,6 +230,11 @@ export class Session {
     return Math.min(this.sleepsFor, this.group.context.sim.now - this.sleepsFrom);
   }
 
+  /** For observers: the time that the session has spent in random pauses, such as to think. */
+  get timePaused(): Nanoseconds {
+    return this.pauses - Math.max(0, this.pausesUntil - this.group.context.sim.now);
+  }
+
   /** Ends the request of a session whose process was killed, and closes its connections. */
   crash(): void {
     this.failPendingRetry();
@@ -316,6 +324,7 @@ export class Session {
 
   private invoke(script: Script): void {
     this.request = script;
+    this.group.requestedAt = this.group.context.sim.now;
     this.group.context.events.invoked.emit(this.number, script.index);
   }
 
@@ -456,7 +465,12 @@ export class Session {
     const { ends } = this.group.options;
     this.activity = 'idle';
     if (this.ticks) sim.holdUntil(Math.min(this.ticks.next(sim.now), ends));
-    else sim.hold(law!.draw(this.random));
+    else {
+      const time = law!.draw(this.random);
+      this.pauses += time;
+      this.pausesUntil = sim.now + time;
+      sim.hold(time);
+    }
   }
 
   /** Borrows a pooled connection. On timeout, fails the transaction and returns false. */
@@ -598,6 +612,7 @@ export class Session {
   private *runBatch(batch: Batch) {
     const { connections } = this;
     for (const segment of batch.segments) for (const each of segment) this.stamp(each);
+    batch.jobWeight = this.group.jobWeight;
     this.activity = 'reply';
     this.log?.sent(batch, this.inBlock);
     this.silentBatch = batch;
@@ -674,6 +689,7 @@ export class Session {
       events.locked.emit(script.index, used.locks);
     }
     this.request = null;
+    this.group.completed++;
     events.acknowledged.emit(this.number, script.index, sim.now - since, sim.now - began);
     this.guard?.release(this.index);
     this.pool?.returned();

@@ -14,6 +14,11 @@ export class Ticks {
     this.interval = interval;
   }
 
+  /** Returns the number of ticks before `time`, as if they had begun with the run. */
+  countUntil(time: Nanoseconds): number {
+    return Math.ceil((time - (this.current % this.interval)) / this.interval);
+  }
+
   /** Drops the ticks before `time` and returns the first that remains. */
   skipTo(time: Nanoseconds): Nanoseconds {
     this.current += this.interval * Math.max(0, Math.ceil((time - this.current) / this.interval));

@@ -192,19 +192,16 @@ workload:
     expect((quantity('region_traffic') * 2 ** 30) / (sent * executions)).toBeCloseTo(1, 1);
   });
 
-  test('an execution that the end of the run cuts short gets no discount', () => {
+  test('an execution that the end of the run cuts short keeps its weight in the bill', () => {
     const update = 'UPDATE pgbench_accounts SET abalance = 1 WHERE aid BETWEEN 1 AND 20000';
     const sql = `"${update}; SELECT pg_sleep(600)"`;
     const priced = `${REPLICA}\nhardware: {db: {instance: m7g.large}}`;
     const { metrics, quantity, wal, sent, codes } = alone(priced, 'every: 1h, starts: 2s', sql);
+    expect((quantity('region_traffic') * 2 ** 30) / (sent * 730)).toBeCloseTo(1, 1);
+    expect(codes).toContain('inexact-cost');
+    // Restore times follow from these rates, which stay on the safe side.
     expect((metrics['servers.pg1.backup.wal_rate']! * 3) / wal.bytes).toBeCloseTo(1, 1);
     expect((metrics['servers.pg1.backup.fpi_rate']! * 3) / wal.imageBytes).toBeCloseTo(1, 1);
-    expect((quantity('region_traffic') * 2 ** 30 * 3) / SECONDS_PER_MONTH / sent).toBeCloseTo(1, 1);
-    expect(codes).toContain('inexact-cost');
-    const [often, hourly] = ['1min', '1h'].map((every) =>
-      alone(AURORA, `every: ${every}, starts: 2s`, sql).quantity('io_requests'),
-    );
-    expect(often! / hourly!).toBeCloseTo(1, 5);
   });
 
   /** A light load for a minute, with more groups whose requests come from another region. */
@@ -231,27 +228,147 @@ workload:
     expect(withJob / twin).toBeCloseTo(1, 1);
   });
 
-  test('a one-time job that blocks other clients does not lower their bill', () => {
-    const trafficWith = (job: string) => {
-      const { runs } = loadScenario(`
+  test('many paced sessions that start together are billed at their own frequency', () => {
+    const group = (seconds: number) =>
+      `app: {count: 40, every: ${seconds}s, starts: 2s, zone: far, connect: pg1, run: other}`;
+    const [rare, often] = [300, 30].map((every) => trafficOf(simulate(withLock(group(every)))));
+    // Each run has one execution, which is the due share only of the more frequent one.
+    expect((10 * rare) / often).toBeCloseTo(1, 1);
+  });
+
+  /** Half a minute in which the transaction `block` locks out all readers of one table. */
+  function withLock(clients: string, seconds = 20, more = '') {
+    const loaded = loadScenario(`
 duration: 31s
 warmup: 1s
 network: {zones: {a: us-east-1, far: us-west-2}}
 servers: {pg1: {zone: a}}
+hardware: {db: {instance: m7g.large}}
 workload:
-  pgbench: {scale: 1}
+  pgbench: {scale: 100}
   transactions:
+    other: SELECT bbalance FROM pgbench_branches WHERE bid = 1
     block: |
       BEGIN;
       LOCK TABLE pgbench_accounts;
-      \\sleep 20 s
+      \\sleep ${seconds} s
       COMMIT;
-  clients: {app: {count: 4, ${REMOTE}}${job}}
-`);
-      return trafficOf(simulate(runs[0]));
+  clients: {${clients}}
+${more}`);
+    if (!loaded.ok) throw new Error(loaded.problems[0].why);
+    return loaded.runs[0]!;
+  }
+  const BLOCK = 'zone: a, connect: pg1, run: block';
+  const LOCAL = 'count: 4, think: 20ms, zone: a, connect: pg1';
+
+  test.each([
+    ['briefly', `app: {count: 4, ${REMOTE}}`, '6s', 4],
+    ['for long', `app: {count: 4, ${REMOTE}}`, '6s', 20],
+    ['every hour', `app: {count: 4, ${REMOTE}}`, '[6s, 3606s]', 20],
+    ['that think', `app: {count: 40, think: 200ms, ${REMOTE}}`, '11s', 4],
+    ['that are paced', `app: {count: 20, every: 1s, ${REMOTE}}`, '6s', 5],
+    ['with a rate, to the end', `app: {count: 40, rate: 200/s, ${REMOTE}}`, '27s', 20],
+    ['beside busier ones', `app: {count: 1, ${REMOTE}}, b: {${LOCAL}, run: other}`, '6s', 4],
+    [
+      'other than those with the traffic',
+      `app: {count: 1, zone: far, connect: pg1, run: other}, b: {${LOCAL}, run: select-only}`,
+      '6s',
+      20,
+    ],
+  ])('a job that blocks clients %s does not change their bill', (_, clients, at, seconds) => {
+    const blocked = simulate(withLock(`${clients}, job: {at: ${at}, ${BLOCK}}`, seconds));
+    const twin = simulate(withLock(clients));
+    expect(trafficOf(blocked) / trafficOf(twin)).toBeCloseTo(1, 1);
+    const each = (result) => result.metrics['cost.per_million_transactions'];
+    expect(each(blocked) / each(twin)).toBeCloseTo(1, 1);
+  });
+
+  test('a job that blocks clients is billed on top of them', () => {
+    const app = `app: {count: 4, ${REMOTE}}`;
+    const times = 'at: [6s, 126s]';
+    const reader = `b: {${times}, for: 5s, count: 40, zone: far, connect: pg1, run: other}`;
+    const [both, ...parts] = [`${app}, ${reader}, job: {${times}, ${BLOCK}}`, app, reader].map(
+      (clients) => trafficOf(simulate(withLock(clients, 5))),
+    );
+    expect(both / (parts[0] + parts[1])).toBeCloseTo(1, 1);
+  });
+
+  test.each(['rate: 10/s', 'every: 6s, starts: 1s', 'think: 6s'])(
+    'a job that blocks nothing adds no chance to the bill of clients with %s',
+    (pace) => {
+      const app = `app: {count: 20, ${pace}, ${REMOTE}}`;
+      for (const seed of ['seed: 1', 'seed: 2', 'seed: 3']) {
+        const job = 'job: {at: 3s, zone: a, connect: pg1, run: other}';
+        const [withJob, twin] = [`${app}, ${job}`, app].map((clients) =>
+          trafficOf(simulate(withLock(clients, 1, seed))),
+        );
+        expect(withJob / twin, seed).toBeCloseTo(1, 1);
+      }
+    },
+  );
+
+  describe.each([
+    ['in full', simulate],
+    ['with --fast', (run) => simulateFast(run, { factor: 4, windowTransactions: 300 })],
+  ])('a cost limit, %s,', (_, simulator) => {
+    const verdictWith = (job: string, limit = 1000) => {
+      const clients = `app: {count: 4, rate: 20/s, zone: far, connect: pg1, run: other}, ${job}`;
+      const { slo } = simulator(withLock(clients, 4, `slo: [cost.monthly < ${limit}]`));
+      return slo[0].undecided ? 'undecided' : slo[0].holds;
     };
-    const blocked = trafficWith(', migration: {at: 6s, zone: a, connect: pg1, run: block}');
-    expect(blocked / trafficWith('')).toBeCloseTo(1, 1);
+
+    test.each([
+      "at: '02:00'",
+      'at: [100ms, 1h]',
+      'every: 1h, starts: 100ms',
+      'at: [1min, 1h]',
+      'every: 1d',
+      "at: '02:00', for: 1min",
+    ])('does not pass without the job %s', (timing) => {
+      expect(verdictWith(`job: {${timing}, ${BLOCK}}`)).toBe('undecided');
+    });
+
+    test.each(['every: 1h, starts: 5s', 'at: 1min', 'at: 100ms'])('passes with %s', (timing) => {
+      expect(verdictWith(`job: {${timing}, ${BLOCK}}`)).toBe(true);
+    });
+
+    test('fails if the rest of the bill exceeds it', () => {
+      expect(verdictWith(`job: {at: '02:00', ${BLOCK}}`, 10)).toBe(false);
+    });
+  });
+
+  test.each(['every: 1h, starts: 30s', 'every: 28s, starts: 29s'])(
+    'a cost limit does not pass on a part of the job %s',
+    (timing) => {
+      const run = withLock(`job: {${timing}, ${BLOCK}}`, 4, 'slo: [cost.monthly < 1000]');
+      expect((simulate(run) as RunResult).slo![0]).toMatchObject({ undecided: true });
+    },
+  );
+
+  test.each([
+    ['', 'pg1, connection: per-transaction'],
+    ['pgbouncer: {main: {server: pg1, zone: far}}', 'pgbouncer.main'],
+    ['haproxy: {zone: far}\npatroni: {}\netcd: {members: [a]}', 'haproxy.primary'],
+    ['pgpool: {zone: far}', 'pgpool.main'],
+    ['proxysql: {main: {zone: far}}', 'proxysql.main'],
+  ])('the traffic of a job is billed as a long run sends it: %s %s', (proxy, connect) => {
+    const traffic = (seconds: number, at: string) => {
+      const loaded = loadScenario(`${proxy}
+duration: ${seconds}s
+warmup: 1s
+network: {zones: {a: us-east-1, far: us-west-2}, rtt: {us-east-1~us-west-2: 2ms}}
+servers: {pg1: {zone: a}}
+workload:
+  pgbench: {scale: 1}
+  clients:
+    app: {count: 2, every: 100ms, zone: far, run: select-only, connect: ${connect}}
+    job: {at: ${at}, for: 1s, count: 2, zone: far, run: select-only, connect: ${connect}}
+`);
+      if (!loaded.ok) throw new Error(loaded.problems[0].why);
+      return trafficOf(simulate(loaded.runs[0]!));
+    };
+    // The long run has its due share of executions, whose weight is therefore 1.
+    expect(traffic(4, '[2s, 32s]') / traffic(61, '[2s, 32s]')).toBeCloseTo(1, 1);
   });
 
   test.each(['10s', '[10s, 130s]'])('--fast bills a job at %s like the full run', (at) => {

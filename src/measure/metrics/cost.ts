@@ -11,8 +11,6 @@ export const HOURS_PER_MONTH = 730;
 const SECONDS_PER_MONTH = HOURS_PER_MONTH * 3600;
 /** The time before the first fault or rare job shows the usual load if it is at least this long. */
 const SHORTEST_WINDOW: Nanoseconds = 2 * SECOND;
-/** One-time work has held up the other clients if the throughput falls below this share. */
-const HELD_UP = 0.8;
 
 const CATEGORY_DOCS: Readonly<Record<CostCategory, string>> = {
   instances: 'the instances of servers, of an HA manager’s own hosts and of those under `hosts`',
@@ -84,6 +82,11 @@ function isMetered({ kind }: Usage): boolean {
   return kind !== 'fixed' && kind !== 'level';
 }
 
+/** Whether more work could raise a bill. */
+export function hasUsageCharges(charges: readonly Charge[]): boolean {
+  return charges.some(({ usage, price }) => isMetered(usage) && price.dollars !== 0);
+}
+
 /** Jobs are told apart in bytes and I/O requests, but not in CPU time. */
 export function isOfCpuTime({ category }: Pick<Charge, 'category'>): boolean {
   return category === 'cpu_credits' || category === 'compute';
@@ -109,6 +112,8 @@ function observeEvents(
 interface Month {
   readonly quantities: readonly number[];
   readonly transactions: number;
+  /** For each group that is no rare job, the rate of its progress; NaN if nothing was due. */
+  readonly paces: readonly number[];
 }
 
 /** Starts measuring all charges now. The returned function extrapolates the time since. */
@@ -116,10 +121,21 @@ function startMonth(run: Observed): (elapsed: Nanoseconds, isUnweighted?: boolea
   const { acknowledged } = run.workload;
   const before = acknowledged.count;
   const meters = run.charges.map(({ usage }) => startMeter(usage, run));
+  const progress = () =>
+    run.groups.flatMap((group) => (isRare(group.jobWeight) ? [] : (group.progress ?? [])));
+  const first = progress();
   return (elapsed, isUnweighted = false) => ({
     quantities: meters.map((meter) => meter(elapsed, isUnweighted)),
     transactions: perMonth(acknowledged.count - before, elapsed),
+    paces: progress().map(
+      ({ done, due }, i) => (done - first[i]!.done) / (due - first[i]!.due || NaN),
+    ),
   });
+}
+
+/** Returns the largest share of its throughput that a group has lost since `before`. */
+function lostShare(before: Month, { paces }: Month): number {
+  return Math.max(0, ...paces.map((pace, i) => 1 - pace / before.paces[i]! || 0));
 }
 
 function perMonth(amount: number, elapsed: Nanoseconds): number {
@@ -185,13 +201,14 @@ export const costFamily: MetricFamily = {
     // Undefined until the first such event, and null if the time before cannot stand for a month.
     let beforeEvents: Month | null | undefined;
     let beforeFailures: Month | null | undefined;
-    let highestWeight = 0;
+    // The highest weight of these events.
+    let weight = 0;
     const soFar = () => {
       const elapsed = run.clock.now - window.at;
       return elapsed >= SHORTEST_WINDOW && !run.usualLoadVaries ? window.monthAfter(elapsed) : null;
     };
-    observeEvents(run, (weight, isOnlyLoad) => {
-      highestWeight = Math.max(highestWeight, weight);
+    observeEvents(run, (own, isOnlyLoad) => {
+      weight = Math.max(weight, own);
       if (beforeEvents === undefined) beforeEvents = soFar();
       if (beforeFailures === undefined && !isOnlyLoad) beforeFailures = soFar();
     });
@@ -199,29 +216,37 @@ export const costFamily: MetricFamily = {
       restart: () => {
         window = start();
         beforeEvents = beforeFailures = undefined;
-        highestWeight = 0;
+        weight = 0;
       },
       report: (sheet) => {
-        const isUnweighted = sheet.unfinishedJob !== null;
-        const weight = isUnweighted ? 1 : highestWeight;
-        const whole = window.monthAfter(sheet.elapsed, isUnweighted);
+        const whole = window.monthAfter(sheet.elapsed);
+        const unweighted = window.monthAfter(sheet.elapsed, true);
         const healthy = beforeFailures === undefined ? whole : weight === 0 ? beforeFailures : null;
-        // A weight removes a job's own usage, but cannot restore the usage that the job prevented.
-        const isHeldUp =
-          weight === 0 && whole.transactions < HELD_UP * (beforeEvents?.transactions ?? 0);
         const usualOf = (charge: Charge) => {
-          if (!isOfCpuTime(charge) && !isHeldUp) return healthy;
+          if (!isOfCpuTime(charge)) return healthy;
           return beforeEvents === undefined ? whole : beforeEvents;
         };
-        const { transactions } = (weight === 0 && beforeEvents) || whole;
+        const before = beforeEvents ?? whole;
+        const lost = beforeEvents ? lostShare(beforeEvents, healthy ?? whole) : 0;
+        const blend = (usual: number, all: number) => usual + weight * (all - usual);
+        // A job may hold up other clients. Their usage is restored as far as it has fallen, and at
+        // most by the share of their throughput that they have lost.
+        const prevented = (i: number, base: number) => {
+          const ofJobs = weight * (unweighted.quantities[i]! - whole.quantities[i]!);
+          const fall = (1 - weight) * (before.quantities[i]! - base) + ofJobs;
+          return Math.max(0, Math.min(fall, (1 - weight) * lost * before.quantities[i]!));
+        };
+        const transactions = blend(before.transactions, whole.transactions);
         const items = run.charges.map((charge, i) => {
           const { usage } = charge;
           if (usage.kind === 'level') return itemOf(charge, usage.read(sheet.values));
           const base = (usualOf(charge) ?? whole).quantities[i]!;
-          return itemOf(charge, Math.max(0, base + weight * (whole.quantities[i]! - base)));
+          return itemOf(
+            charge,
+            Math.max(0, blend(base, whole.quantities[i]!) + prevented(i, base)),
+          );
         });
-        const isInexact = (charge: Charge) =>
-          isMetered(charge.usage) && (isUnweighted || usualOf(charge) === null);
+        const isInexact = (charge: Charge) => isMetered(charge.usage) && usualOf(charge) === null;
         const inexact = items.filter((_, i) => isInexact(run.charges[i]!));
         sheet.billedWithFault = total(inexact.map(({ monthly }) => monthly ?? 0))!;
         const amounts = COST_CATEGORIES.map((category) => {

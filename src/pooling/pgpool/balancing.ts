@@ -25,12 +25,12 @@ export function destinationOf({ verb, commit, details, origin }: Statement): Des
 
 /** Returns the copy of a statement for a standby, which may lack what only a primary accepts. */
 export function forStandby(statement: Statement): Statement {
-  const { type, verb, relation, key, prepared, origin = null } = statement;
+  const { type, verb, relation, key, prepared, origin = null, jobWeight = null } = statement;
   const settings = statement.details?.settings;
   const needsPrimary = settings?.isolation === 'serializable' || settings?.readOnly === false;
   const details = needsPrimary ? { ...statement.details!, settings: {} } : statement.details;
   const unmeasured = { commit: null, usage: null, session: -1 };
-  return { type, verb, relation, key, prepared, details, origin, ...unmeasured };
+  return { type, verb, relation, key, prepared, details, origin, jobWeight, ...unmeasured };
 }
 
 export function isLagging({ delay }: Backend, settings: PgpoolSettings): boolean {

@@ -236,9 +236,7 @@ export class Backend implements LockClient {
   private reply(answer: Reply): void {
     const { inBlock, isAborted } = this.transaction;
     const status = inBlock ? (isAborted ? 'failed' : 'in block') : 'idle';
-    const bytes = this.replySize.take();
-    this.endpoint.send(withStatus(answer, status), bytes);
-    if (this.jobWeight !== null) this.endpoint.countAsJob(bytes, this.jobWeight);
+    this.endpoint.send(withStatus(answer, status), this.replySize.take());
   }
 
   private setJobWeight(weight: number | null): void {

@@ -20,10 +20,12 @@ export interface Batch {
   readonly completed: Statement[];
   /** Filled in by the server: whether the session is in a transaction block afterwards. */
   inBlock: boolean;
+  /** See `Statement.jobWeight`. */
+  jobWeight: number | null;
 }
 
 export function batchOf(segments: Batch['segments']): Batch {
-  return { type: 'batch', segments, started: [], completed: [], inBlock: false };
+  return { type: 'batch', segments, started: [], completed: [], inBlock: false, jobWeight: null };
 }
 
 /** Hands a backend the statements of a batch, with those that bound implicit transactions. */

@@ -1,27 +1,50 @@
-/** Warns of a bill that counts a fault or a rare job as if it lasted all month. */
+/** Warns of a bill that counts a fault or a job otherwise than a month would. */
 import { formatPercent } from '../../kernel/format.ts';
 import { quotedName } from '../../measure/names.ts';
 import { type Metrics, read } from '../../measure/reading.ts';
 import { type Warning, warnIf } from '../../measure/warnings.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { offersLoad } from '../../scenario/offered-load.ts';
+import { DAY, isOneTime } from '../../workload/load-curve.ts';
 
 /** A smaller share of the bill is not worth a warning. */
 const LEAST_SHARE = 0.02;
 
-/** `billedWithFault` is the part of the monthly cost, in dollars, that either affects. */
-export function faultBillWarnings(
-  metrics: Metrics,
-  { billedWithFault, unfinishedJob }: { billedWithFault: number; unfinishedJob: string | null },
-): Warning[] {
+/** `billedWithFault` is the part of the monthly cost, in dollars, that a fault or a job affects. */
+export function faultBillWarnings(metrics: Metrics, billedWithFault: number): Warning[] {
   const monthly = read(metrics).value('cost.monthly');
   const share = monthly ? billedWithFault / monthly : 0;
-  const text =
-    unfinishedJob === null
-      ? 'a fault or a rare job as if it lasted all month; take the cost from a run without it'
-      : `jobs as if this run repeated all month, because the job ${quotedName(unfinishedJob)} ` +
-        'had not finished; lengthen `duration`';
   return warnIf(
     share > LEAST_SHARE,
     { code: 'inexact-cost' },
-    `${formatPercent(share)} of the monthly cost is usage that counts ${text}`,
+    `${formatPercent(share)} of the monthly cost is usage that counts a fault or a rare job as ` +
+      'if it lasted all month; take the cost from a run without it',
   );
+}
+
+/**
+ * Declares a gap for each recurring job whose usage the bill lacks, wholly or in part. `stateOf`
+ * tells whether a group began work after the warm-up, and whether an execution is unfinished.
+ */
+export function unbilledJobWarnings(
+  { workload }: Scenario,
+  isBilledByUse: boolean,
+  stateOf: (group: string) => { readonly hasBegun: boolean; readonly isUnfinished: boolean },
+): Warning[] {
+  if (!isBilledByUse) return [];
+  return [...workload.clients.values()].flatMap(({ job, ...group }) => {
+    const recurs = job ? !isOneTime(job) : group.every !== null;
+    // A curve of zeros switches a group off.
+    if (!recurs || !offersLoad({ ...group, starts: 0, ends: null }, 0, DAY)) return [];
+    const { hasBegun, isUnfinished } = stateOf(group.name);
+    const named = `the job ${quotedName(group.name)}`;
+    const what = hasBegun
+      ? `the rest of ${named}, which had not finished; lengthen \`duration\``
+      : `${named}, which does not start after the warm-up; change its time or \`duration\``;
+    return warnIf(
+      !hasBegun || isUnfinished,
+      { code: 'inexact-cost', gap: 'cost' },
+      `the monthly cost leaves out ${what}`,
+    );
+  });
 }

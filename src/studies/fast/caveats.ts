@@ -7,6 +7,8 @@ import { type Match, read } from '../../measure/reading.ts';
 import type { Declared } from '../../measure/uncertainty/gaps.ts';
 import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
+import { unbilledJobWarnings } from '../../run/billing/fault-warnings.ts';
+import { isIdle } from '../../run/judge/work.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { stallSentence } from '../shortcuts/scaled-twin/twin.ts';
 import { saturatedIn, timeOf } from '../shortcuts/scaled-twin/validity.ts';
@@ -61,6 +63,7 @@ export function caveats(
     ...growth(parts),
     ...earlyFreezing(parts),
     ...longJobs(parts),
+    ...unbilledJobs(scenario, parts),
     ...unestimated(scenario, parts),
   ];
 }
@@ -189,6 +192,13 @@ function longJobs(parts: Parts): Warning[] {
         `${window.seconds} s, so latency and utilization may be too low`,
     ),
   );
+}
+
+function unbilledJobs(scenario: Scenario, { windows }: Parts): Warning[] {
+  return unbilledJobWarnings(scenario, windows[0]!.isBilledByUse, (name) => ({
+    hasBegun: windows.some(({ result }) => !isIdle(name, result.metrics)),
+    isUnfinished: windows.some((each) => each.level.job?.name === name && isCutShort(each)),
+  }));
 }
 
 function unestimated(scenario: Scenario, { windows }: Parts): Warning[] {

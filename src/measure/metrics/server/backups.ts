@@ -21,7 +21,7 @@ function clusterMeter(cluster: BackedUp): Meter {
     },
     report(sheet) {
       const prefix = `servers.${cluster.primary}.backup`;
-      const { all, images } = rates(sheet.unfinishedJob !== null);
+      const { all, images } = rates(sheet.isInDiscountedJob);
       sheet.put(`${prefix}.data_size`, cluster.dataBytes());
       sheet.put(`${prefix}.wal_rate`, all);
       sheet.put(`${prefix}.fpi_rate`, images);
