@@ -25,7 +25,7 @@ export interface Address {
   lookUp(from: Host): Target | null;
   /** Replaces `lookUp` for a connection that stands for one from before the run. */
   lookUpEarlier?(from: Host): Target | null;
-  /** Records a connection made through this address. */
+  /** Records a connection through this address, before its login, which may take long. */
   connected(endpoint: Endpoint<WireMessage>): void;
   /** Since when connections to the primary have been routed to this host; null if they are not. */
   leadsSince(host: Host): Nanoseconds | null;

@@ -124,12 +124,12 @@ export function* open(
       const until = Math.min(deadline, network.sim.now + timeout);
       onAttempt?.(endpoint, target?.host ?? null);
       if (target === null && isAddress(to)) target = yield* awaitHolder(network, to, from, until);
-      const opened = yield* attempt(network, endpoint, target, until, startup, tls);
+      const address = isAddress(to) ? to : null;
+      const opened = yield* attempt(network, endpoint, target, address, until, startup, tls);
       if ('failure' in opened) {
         last = opened;
         if (isFinal(opened.failure) || network.sim.now >= deadline) return last;
       } else if (suits(attrs, opened)) {
-        if (isAddress(to)) to.connected(endpoint);
         onReady({ target: target!, key: opened.key });
         return endpoint;
       } else {
@@ -153,6 +153,7 @@ function* attempt(
   network: Network,
   endpoint: Endpoint<WireMessage>,
   target: Target | null,
+  address: Address | null,
   deadline: Nanoseconds,
   startup: WireMessage,
   tls: TlsOptions | null = null,
@@ -161,6 +162,7 @@ function* attempt(
   if (target === null) return { failure: '08001 timed out' };
   const result = yield* connect(network, endpoint, target.host, target.listener, deadline);
   if (typeof result === 'string') return { failure: `08001 ${result}` };
+  address?.connected(endpoint);
   const flights = tls === null ? [] : tlsFlights(tls);
   const sendNext = () => {
     const flight = flights.shift();

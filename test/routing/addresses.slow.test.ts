@@ -136,6 +136,20 @@ describe('a virtual address', () => {
     expect(after).toEqual(['reset', 2 * ONE_WAY]);
   });
 
+  test('a connection stalls if the address is released during its login', () => {
+    const world = pair();
+    const address = new VirtualAddress(world.network, world.target('pg1'));
+    const client = world.client('a');
+    let answer: string | undefined;
+    const body = function* (): Process {
+      answer = yield* client.connect([], { targets: [address], connectTimeout: 2 * SECOND });
+    };
+    world.play(body());
+    world.at(3 * ONE_WAY, () => address.withdraw(world.target('pg1')));
+    world.sim.run(3 * SECOND);
+    expect(answer).toBe('08001 timed out');
+  });
+
   test('without it the client waits for its kernel to give up, after a quarter of an hour', () => {
     const [, after] = conversation((world) => world.target('pg1'));
     expect(after![0]).toBe('timed out');
