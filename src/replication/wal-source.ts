@@ -147,14 +147,18 @@ export class WalSource {
     yield* this.restoreHistory(branch.timeline); // copied into the new history file
   }
 
-  /** Refetches archived segments since the last restartpoint, as Postgres does at startup. */
+  /**
+   * Asks the archive at startup for the timeline's history, and for every segment from the last
+   * restartpoint to the consistent point, even if pg_wal has them all.
+   */
   *restoreAgain(): Working {
     const { wal } = this.instance.server;
     this.target = wal.branch;
     yield* this.rescan(wal.redoLsn);
-    const last = wal.segmentOf(wal.insertLsn);
+    if (this.target.timeline > 1) yield* this.restoreHistory(this.target.timeline);
+    const last = wal.segmentOf(this.instance.replay.findConsistentPoint());
     for (let segment = wal.segmentOf(wal.redoLsn); segment <= last; segment++) {
-      if (!(yield* this.restoreSegment(segment))) return;
+      yield* this.restoreSegment(segment, writerOf(wal.branch, (segment + 1) * wal.segmentBytes));
     }
   }
 
@@ -274,12 +278,15 @@ export class WalSource {
     return isReachable ? archive.historyOf(timeline) : null;
   }
 
-  /** Runs restore_command for a segment, newest timeline first. Returns whether it succeeded. */
-  private *restoreSegment(segment: number): Working<boolean> {
+  /** Runs restore_command for a segment, from the newest timeline to `oldest`, until one has it. */
+  private *restoreSegment(
+    segment: number,
+    oldest: Branch = this.instance.server.wal.branch,
+  ): Working {
     const { archive } = this;
     const { context, wal } = this.instance.server;
     for (let branch: Branch | null = this.target; branch !== null; branch = branch.parent) {
-      if (branch.timeline < wal.branch.timeline) break;
+      if (branch.timeline < oldest.timeline) break;
       if (segment < wal.segmentOf(branch.forkLsn)) continue;
       if (this.reachArchiveHost) yield* this.reachArchiveHost();
       if (archive === null) continue;
@@ -290,25 +297,23 @@ export class WalSource {
       this.wait.now(CPU);
       if (has) return yield* this.install(branch, segment);
     }
-    return false;
   }
 
   /** Installs a restored segment in pg_wal (KeepFileRestoredFromArchive). */
-  private *install(branch: Branch, segment: number): Working<boolean> {
+  private *install(branch: Branch, segment: number): Working {
     const { server } = this.instance;
     const { wal, settings, host, context, index } = server;
     const end = Math.min((segment + 1) * wal.segmentBytes, this.stopLsn);
-    if (end > wal.insertLsn && !wal.receive(end)) return false; // no space left on device
+    if (end > wal.insertLsn && !wal.receive(end)) return; // no space left on device
     if (settings.fsync) yield host.disk.fsync(wal.segmentBytes);
     this.restored++;
     context.events.restored.emit(index, end);
-    if (end <= wal.flushed.value) return true;
+    if (end <= wal.flushed.value) return;
     wal.branch = this.stopAt === null ? branch : writerOf(branch, end);
     context.events.standbyWritten.emit(index, end);
     wal.flushed.advance(end);
     context.events.standbyFlushed.emit(index, end);
     server.onWalFlush();
-    return true;
   }
 }
 

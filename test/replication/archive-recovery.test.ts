@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { rejoined } from '../../src/ha/postgres-control.ts';
 import { MILLISECOND, type Process, SECOND } from '../../src/kernel/index.ts';
 import { type ArchiveTarget, WalArchive } from '../../src/postgres/wal/archive.ts';
 import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
@@ -152,5 +153,33 @@ describe('archive recovery', () => {
     const fetched = archive.calls.slice(before).filter((bytes) => bytes > 0);
     expect(fetched.length).toBeGreaterThanOrEqual(5);
     expect(standby.receiver?.connected).toBe(true);
+  });
+
+  // 15.18: 00000003.history, 00000002.history, two segments of timeline 1 and two of timeline 2
+  test('a rewound server asks an empty archive for its history and for every segment', () => {
+    const archive = new NotedArchive(TARGET);
+    const kept = { wal_log_hints: true, wal_keep_size: 16 * WAL_SEGMENT_BYTES };
+    const settings = { fsync: false, restore_command: 'cp', ...kept };
+    const world = new World({
+      servers: [
+        { name: 'pg1', archive, settings },
+        { name: 'pg2', of: 'pg1', archive, settings },
+      ],
+    });
+    const [former, promoted] = [world.instance('pg1'), world.instance('pg2')];
+    load(world, SECOND, 2);
+    world.at(5 * SECOND, () => promoted.promote());
+    load(world, 10 * SECOND, 1, 'pg2');
+    world.at(15 * SECOND, () => former.stop());
+    world.sim.run(400 * SECOND);
+    let calls = 0;
+    const rejoin = function* (): Process {
+      archive.calls.length = 0;
+      expect(yield* rejoined(former, promoted, { rewind: true, copy: false })).toBeNull();
+      calls = archive.calls.length;
+    };
+    world.play(rejoin());
+    world.sim.run(420 * SECOND);
+    expect(calls).toBe(6);
   });
 });
