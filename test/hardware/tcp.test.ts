@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { connect, Endpoint, handshake, LINUX_SOCKET, type Packet } from '../../src/hardware/tcp.ts';
+import { retransmittedAt } from '../../src/hardware/timer-wheel.ts';
 import {
   constant,
   exponential,
@@ -410,4 +411,19 @@ describe('conservation', () => {
     const stray = client.inbox.take() as Packet<number> | undefined;
     expect(stray).toBeUndefined();
   });
+});
+
+// Ten connections each, 0.23 s apart, on a kernel with CONFIG_HZ=250. Doubling 200 ms gives 25.4
+// and 51 s.
+it.each([
+  [20, 26.6, 26.83],
+  [35, 53.18, 55],
+])('a packet that is dropped for %d s arrives after %d to %d s', (closed, least, most) => {
+  const delays = Array.from({ length: 10 }, (_, i) => {
+    const lostAt = i * 230 * MILLISECOND;
+    return (retransmittedAt(lostAt, closed * SECOND) - lostAt) / SECOND;
+  });
+  // The phase of the real kernel's clock is unknown, which shifts each by less than the spacing.
+  expect(Math.abs(Math.min(...delays) - least)).toBeLessThan(0.23);
+  expect(Math.abs(Math.max(...delays) - most)).toBeLessThan(0.23);
 });

@@ -51,10 +51,22 @@ test.each([
   expect(seeds.some((seed) => timeOf(scenario, /has had no beacon/, seed))).toBe(rejoins);
 });
 
+test('a leader loses its quorum as soon as its standby joins again', () => {
+  // On 4.3.5, both were logged in the same millisecond.
+  const { pgpool, ...scenario } = scenarioOf('5-6');
+  const faults = [{ at: '1s', pause: 'a', for: '35s' }];
+  const patient = { ...pgpool, wd_heartbeat_deadtime: 60 };
+  const [left, lost] = [/has had no beacon/, /has lost its quorum/].map((text) =>
+    timeOf({ ...scenario, duration: '40s', faults, pgpool: patient }, text),
+  );
+  expect(left).toBeGreaterThanOrEqual(36);
+  expect(lost).toBe(left);
+});
+
 test('both leaders give way after a stall, and elect one again', () => {
-  // A beacon that is lost early in the pause is retransmitted after 25 or 51 s.
+  // A beacon that is lost early in the pause is retransmitted after 27 or 54 s.
   const scenario = { ...scenarioOf('5-6'), duration: '75s' };
-  const faults = [{ at: '5s', pause: 'a', for: '27s' }];
+  const faults = [{ at: '5s', pause: 'a', for: '28.5s' }];
   const runs = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) =>
     simulate(runOf({ ...scenario, faults }), { seed }).events.map(({ text }) => text),
   );
@@ -87,6 +99,6 @@ test('a standby starts later with a restore_command that runs scp', () => {
     };
     return timeOf(own, /attaches pg1/) - timeOf(own, /pg1: rewound/);
   });
-  // It asks at least for a history file and a segment, and each login takes 0.2 s.
-  expect(slow - quick).toBeGreaterThan(0.39);
+  // It asks at least for two history files and a segment, and each login takes 0.2 s.
+  expect(slow - quick).toBeGreaterThan(0.59);
 });

@@ -5,7 +5,7 @@
  * unless it is queued behind a leader's beacon that TCP has yet to retransmit.
  * Source: watchdog/watchdog.c; watchdog/wd_lifecheck.c; main/pool_internal_comms.c.
  */
-import { RTO_MIN } from '../../hardware/congestion.ts';
+import { retransmittedAt } from '../../hardware/timer-wheel.ts';
 import { type Nanoseconds, NEVER, type Process, SECOND } from '../../kernel/index.ts';
 import type { VirtualAddress } from '../../routing/virtual-address.ts';
 import type { PgpoolContext } from './context.ts';
@@ -145,6 +145,10 @@ export class Watchdog {
     return takesHalf ? Math.ceil(half) : Math.floor(half) + 1;
   }
 
+  private sinceBeacon(at: Nanoseconds): Nanoseconds {
+    return (at + BEACON_INTERVAL - this.beaconPhase) % BEACON_INTERVAL;
+  }
+
   private reachesHost({ context: { host: other } }: Watchdog): boolean {
     const { network, host } = this.context;
     return network.path(host, other).open && network.path(other, host).open;
@@ -162,19 +166,18 @@ export class Watchdog {
   private checkBeacons(leader: Watchdog): void {
     const { sim, network, host, log } = this.context;
     const repliedAt = this.repliedAt.get(leader) ?? this.since;
-    const sinceLast = (repliedAt + BEACON_INTERVAL - leader.beaconPhase) % BEACON_INTERVAL;
+    const sinceLast = leader.sinceBeacon(repliedAt);
     const missedAt = repliedAt - sinceLast + BEACON_INTERVAL;
     if (sim.now <= missedAt || !leader.isAwake || leader.lost.has(this)) return;
     const path = network.path(leader.context.host, host);
     if (path.openSince(repliedAt)) return;
-    if (path.open && (this.stalled?.until ?? 0) <= missedAt) {
-      let until = missedAt;
-      for (let timeout = RTO_MIN; until < sim.now; timeout *= 2) until += timeout;
-      this.stalled = { leader, until };
-    }
+    if (path.open && (this.stalled?.until ?? 0) <= missedAt)
+      this.stalled = { leader, until: retransmittedAt(missedAt, sim.now) };
     if (sim.now < repliedAt - sinceLast + LEADER_SILENCE) return;
     log(`has had no beacon from ${leader.pgpool.title} for 30 s, and joins the cluster again`);
     this.follow(null);
+    // It reports its new state at once, over a connection of its own (set_state).
+    if (this.reachesHost(leader) && leader.standbys.delete(this)) leader.updateQuorum();
   }
 
   /**
@@ -292,6 +295,8 @@ export class Watchdog {
     }
     const rival = this.peers.find((each) => each.leader === each && this.reaches(each));
     if (rival === undefined || this.lost.has(rival)) return;
+    // Two leaders notice each other at a beacon of either (watchdog_state_machine_coordinator).
+    if ([this, rival].every((each) => each.sinceBeacon(sim.now) >= SECOND)) return;
     const lead =
       Number(this.isEscalated) - Number(rival.isEscalated) ||
       standbys.size - rival.standbys.size ||

@@ -75,25 +75,16 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     why: `After a partition, Pgpool-II's two watchdog leaders had to reconnect, and met only at the
-      next beacon, which is sent every 10 s (watchdog_state_machine_coordinator). In the model they
-      meet at the first life check, so the one that can still write gives way too early.`,
-    rows: { '5-2': 9.6 },
+      next beacon, which is sent every 10 s (watchdog_state_machine_coordinator). The model does not
+      wait for the new connection, so the one that can still write gives way too early.`,
+    rows: { '5-2': 4.5 },
   },
   {
-    why: `A watchdog standby that has received nothing from its leader for 30 s starts an election
-      (watchdog_state_machine_standby), here as soon as its host resumed. The leader's messages
-      arrived 26 s late, probably because of TCP's retransmission backoff, and prolonged the
-      election. The model has this outcome in 3 of 80 seeds, but in none of a prediction's 20.`,
-    changesOutcome: true,
-    rows: { '5-6': 3.4 },
-  },
-  {
-    why: `A standby took 8 s to rejoin, against about 2 s in the model, so Pgpool-II's follow script
-      was still running when the new primary lost power. The next promotion waited until that host
-      returned, as in the model. Pgpool-II then kept the detached server as its primary, which it
-      does only while the script runs (find_primary_node_repeatedly), and detached all others.
-      The model has the same outcome if the power fails during its own, shorter script.`,
-    changesOutcome: true,
+    why: `Pgpool-II's follow script ran slowly on the busy machine. It has no sleeps, and spends its
+      time in pg_rewind and in ssh logins. In the first run, it took 8 s for one standby, and was
+      still running when the new primary lost power. Pgpool-II then kept that server as its primary
+      (find_primary_node_repeatedly), as the model does if the power fails during its script of 2 s
+      for each standby. In the repeat, it took 5 s and 4 s, and the outcome was the model's.`,
     rows: { '5-11': 0 },
   },
 ];
