@@ -57,7 +57,9 @@ test('the terminal, the review and the form have one ladder, whatever is estimat
   expect(textOf(brief)).toBe(textOf(full));
 
   const { ladder } = quickAnswer(full);
-  expect(renderComparisonHtml(full, new Map(), { version: '1' })).toContain(ladder);
+  // Only the form can run a design.
+  const withoutButtons = ladder.replace(/<\/?button[^>]*>| Press a design to run it\./g, '');
+  expect(renderComparisonHtml(full, new Map(), { version: '1' })).toContain(withoutButtons);
   const pricesIn = (text) => text.match(/\+?\$[\d,]+/g);
   expect(pricesIn(ladder)).toEqual(pricesIn(textOf(full).split('\n\n')[1]));
 });
