@@ -211,6 +211,20 @@ describe('own hardware in a file', () => {
     expect(JSON.stringify(lines)).not.toContain('4 GB a core');
   });
 
+  test('is not told to put a large server on the small machine of a busier one', async () => {
+    const machine = (cores: number) => ({ cores, memory: '4GB', price: 20 });
+    const file = {
+      hardware: { large: machine(8), small: machine(1) },
+      servers: { pg1: { hardware: 'large' }, pg2: { standby_of: 'pg1', hardware: 'small' } },
+      app: { connect: 'pg1' },
+      others: { readers: { count: 10, run: 'select-only', rate: '5000/s', connect: 'pg2' } },
+    };
+    const { figures, purchase } = await reviewed(file, 25_000);
+    const [large, small] = figures.machines.map(({ cpuUtilization }) => cpuUtilization);
+    expect(large).toBeLessThan(small);
+    expect((8 * large) / purchase.server.cores).toBeLessThan(0.5);
+  });
+
   test('a rented server gets no specification', async () => {
     const { purchase } = await reviewed({ hardware: { db: { instance: 'm7g.large' } } }, 100);
     expect(purchase).toBeUndefined();

@@ -44,7 +44,10 @@ export function specifyPurchase(evidence: LoadEvidence, period?: Period): Purcha
   const quoted = sizedOn(need, names, peaks);
   const listed = chooseServer(quoted, names, peaks);
   // The file's own machine can be smaller or larger than any listed one.
-  const isOwnBetter = listed.shortfall !== null || isSmallerThan(quoted, listed);
+  const isLargest = names.every((name) => fitsIn(machineOf(run.scenario, name), quoted.machine));
+  const hasMemory = quoted.machine.memoryBytes >= wantedMemoryBytes(current);
+  const isSmaller = isLargest && hasMemory && fitsIn(quoted.machine, listed.machine);
+  const isOwnBetter = listed.shortfall !== null || isSmaller;
   const chosen = isOwnBetter && quoted.shortfall === null ? quoted : listed;
   const server = specifyServer(chosen, days);
   const items = evidence.runs.billed.result.bill ?? [];
@@ -68,11 +71,8 @@ export function specifyPurchase(evidence: LoadEvidence, period?: Period): Purcha
   };
 }
 
-/** Whether a machine has at most the cores and the memory of another, and still enough memory. */
-function isSmallerThan({ machine: { cores, memoryBytes }, need }: Sized, other: Sized): boolean {
-  const { machine } = other;
-  const hasMemory = memoryBytes >= wantedMemoryBytes(need.current);
-  return hasMemory && cores <= machine.cores && memoryBytes <= machine.memoryBytes;
+function fitsIn(one: Sized['machine'], other: Sized['machine']): boolean {
+  return one.cores <= other.cores && one.memoryBytes <= other.memoryBytes;
 }
 
 /** Returns the servers on described machines that have a price, or are in the user's own sites. */
