@@ -175,7 +175,8 @@ export class Path {
   meanDelay: Nanoseconds = 0;
   /** The bytes sent while the path was open, with packet headers. */
   wireBytes = 0;
-  /** The part of `wireBytes` by which copies and jobs exceed their long-term mean. */
+  /** The part of `wireBytes` of copies and jobs, and by which they exceed their long-term mean. */
+  jobBytes = 0;
   excessBytes = 0;
   /** The time that sending has taken at the path's lowest bandwidth limit, if it has one. */
   busyTime: Nanoseconds = 0;
@@ -275,7 +276,9 @@ export class Path {
 
   /** Gives a message that has just been sent, or a part of it, a job's weight in bills. */
   countAsJob(bytes: number, weight: number): void {
-    if (this.open) this.excessBytes += withHeaders(bytes) * (1 - weight);
+    if (!this.open) return;
+    this.jobBytes += withHeaders(bytes);
+    this.excessBytes += withHeaders(bytes) * (1 - weight);
   }
 
   /** Queues a message after earlier ones. Returns the time at which it has left. */

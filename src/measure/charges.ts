@@ -21,20 +21,31 @@ export const COST_CATEGORIES = [
 
 export type CostCategory = (typeof COST_CATEGORIES)[number];
 
+/** The categories that do not depend on what a run uses. */
+export const FIXED_CATEGORIES: readonly CostCategory[] = [
+  'instances',
+  'storage',
+  'iops',
+  'throughput',
+  'poolers',
+  'proxies',
+  'caches',
+];
+
 /**
  * How the quantity for one month is found, in the unit of the price.
- * With `isUnweighted`, the usage of jobs counts as it took place (`workload/job-weight.ts`).
+ * The usage of jobs counts with their weights (`workload/job-weight.ts`), unless `omitsJobs`.
  */
 export type Usage =
   | { readonly kind: 'fixed'; readonly quantity: number }
   /** Read at the end of the run. `metrics` holds those of the families before the cost family. */
   | { readonly kind: 'level'; read(metrics: ReadonlyMap<string, number | null>): number }
   /** A running total, whose rate after the warm-up is taken to last all month. */
-  | { readonly kind: 'counter'; read(isUnweighted?: boolean): number }
+  | { readonly kind: 'counter'; read(omitsJobs?: boolean): number }
   /** Like `counter`, for an estimate: `start` returns a function that gives the total since. */
-  | { readonly kind: 'estimate'; start(): (isUnweighted?: boolean) => number }
+  | { readonly kind: 'estimate'; start(): (omitsJobs?: boolean) => number }
   /** A quantity that depends on rates: the function that `start` returns uses those since. */
-  | { readonly kind: 'steady'; start(): (isUnweighted?: boolean) => number }
+  | { readonly kind: 'steady'; start(): (omitsJobs?: boolean) => number }
   /** The vCPU hours that a host uses above `baseline`, a utilization from 0 to 1. */
   | {
       readonly kind: 'cpu-surplus';

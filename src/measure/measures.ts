@@ -19,6 +19,7 @@ import { RequestMeter } from './requests/meter.ts';
 import type {
   BillItem,
   InvariantResult,
+  JobUsage,
   LostCommit,
   Outage,
   PartialOutage,
@@ -57,6 +58,8 @@ export interface Measured {
   readonly bill: BillItem[];
   /** The dollars of `bill` that are extrapolated from a time with a fault or a rare job. */
   readonly billedWithFault: number;
+  /** See `JobUsage`. */
+  readonly jobUsage: Pick<JobUsage, 'items' | 'leastShare'>;
   readonly ledger: LedgerReport;
   /** The first lost commits. */
   readonly losses: LostCommit[];
@@ -189,7 +192,9 @@ export class Measures {
     }
     this.shared.failovers.conclude();
     const sheet = new MetricSheet(Math.max(0, clock.now - warmup));
-    sheet.isInDiscountedJob = this.run.groups.some((each) => each.isInJob && each.jobWeight! < 1);
+    sheet.isInDiscountedJob = this.run.groups.some(
+      (each) => each.openExecutions && each.jobWeight! < 1,
+    );
     for (const meter of this.meters) meter.report(sheet);
     this.alerts.report(sheet, clock.now);
     const unserved = unservedRequests(this.run, this.shared.inFlight, sheet);
@@ -227,6 +232,7 @@ export class Measures {
       bands: this.times?.bands ?? [],
       bill: sheet.bill,
       billedWithFault: sheet.billedWithFault,
+      jobUsage: sheet.jobUsage,
       ledger,
       losses: [...ledger.losses],
       failovers,

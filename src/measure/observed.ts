@@ -311,7 +311,8 @@ export interface ObservedGroup {
   readonly sessions?: readonly Session[];
   /** The factor with which bills count a job's usage; null for steady load. */
   readonly jobWeight?: number | null;
-  readonly isInJob?: boolean;
+  readonly openExecutions?: number;
+  readonly timeAtWork?: Nanoseconds;
   readonly progress?: Progress;
   readonly queueLength: number;
 }

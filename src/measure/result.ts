@@ -450,6 +450,8 @@ export interface RunResult extends Warned, Matched, Diagnosed, Accounted, Transc
   precision?: Precision;
   /** The items that sum to `cost.monthly`. */
   bill: BillItem[];
+  /** For studies. Present if the bill has a charge for usage. */
+  jobUsage?: JobUsage;
   /** Present if the figures are estimates, as with `--fast`. */
   estimated?: Estimation;
   series: { readonly [name: string]: SeriesPoints };
@@ -513,4 +515,15 @@ export interface LastingLatency {
   readonly server: string;
   /** Whether that server has `start.steady`, but started without a checkpoint. */
   readonly isSteadyIgnored: boolean;
+}
+
+/** What jobs do to a run's bill. */
+export interface JobUsage {
+  /** The recurring jobs that the run has weighted, and those of them that it has cut short. */
+  readonly jobs: readonly string[];
+  readonly unfinished: readonly string[];
+  /** Their part of the bill, without CPU time. */
+  readonly items: readonly BillItem[];
+  /** The bill has at least this share of the usage, of which jobs may have held up the rest. */
+  readonly leastShare: number;
 }

@@ -109,6 +109,7 @@ export class HaproxySession implements Relay<WireMessage> {
     for (let retry = 0; !this.dead; retry++) {
       const target = this.assigned!.target;
       const endpoint = new Endpoint(host, this.inbox, LINUX_SOCKET);
+      endpoint.jobWeight = this.client.jobWeight;
       const deadline = sim.now + timeout;
       const result = yield* connect(network, endpoint, target.host, target.listener, deadline);
       this.backend.observe(this.assigned!, typeof result !== 'string');

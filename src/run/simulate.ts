@@ -10,7 +10,6 @@ import type { AlertRule } from '../measure/alerts.ts';
 import { OperationHistory } from '../measure/history/history.ts';
 import { untestedWarnings } from '../measure/invariants/untested.ts';
 import { type Measured, Measures } from '../measure/measures.ts';
-import { hasUsageCharges } from '../measure/metrics/cost.ts';
 import { downtimesOf } from '../measure/outages/downtime.ts';
 import { type Metrics, metricsFrom } from '../measure/reading.ts';
 import { resolveMetric } from '../measure/resolve.ts';
@@ -28,7 +27,8 @@ import { gapNamesField } from '../scenario/lint/warning-names.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
 import { resultWarning } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
-import { faultBillWarnings, unbilledJobWarnings } from './billing/fault-warnings.ts';
+import { faultBillWarnings, lowUsageGaps } from './billing/fault-warnings.ts';
+import { accountForJobs } from './billing/jobs.ts';
 import { regionWarnings } from './billing/region-warnings.ts';
 import { commitmentWarnings, unusedPriceWarnings } from './billing/tariff.ts';
 import { countPilots } from './build/pilot-work.ts';
@@ -203,11 +203,11 @@ export function simulateAlike(
         ...transients.warnings(),
         ...billWarnings(scenario, measured.bill),
       ];
-  const ofJobs = unbilledJobWarnings(scenario, hasUsageCharges(observed.charges), (name) => {
-    const { requestedAt, isInJob } = world.groups.find(({ options }) => options.name === name)!;
-    return { hasBegun: requestedAt >= observed.warmup, isUnfinished: isInJob };
-  });
-  const gaps = gapsOfRun(scenario, [...ofLimits, ...ofJobs], record);
+  const { jobUsage, ofJobs } = accountForJobs(scenario, world.groups, observed, measured, record);
+  const gaps = [
+    ...gapsOfRun(scenario, [...ofLimits, ...ofJobs], record),
+    ...lowUsageGaps(scenario, jobUsage?.leastShare ?? 1),
+  ];
   const invariants = invariantsWithGaps(measured.invariants, gaps);
   const figures = {
     metrics: record,
@@ -286,6 +286,7 @@ export function simulateAlike(
       work: workOf(world, scenario),
       ...(precision ? { precision } : {}),
       bill: measured.bill,
+      ...(jobUsage && { jobUsage }),
       series: measured.series,
       events: eventsOf(sim.trace.notes, measured.alerts),
       ...(measured.marks.length > 0 ? { marks: measured.marks } : {}),

@@ -149,9 +149,11 @@ export class ClientGroup {
   readonly closesAt: Nanoseconds;
   /** The factor with which bills count the group's usage; null if it is steady load. */
   readonly jobWeight: number | null;
-  /** For bills: the transactions that have succeeded, and the time of the latest request. */
+  /** For bills: the transactions that have succeeded, and when the latest began and ended. */
   completed = 0;
   requestedAt: Nanoseconds = -1;
+  endedAt: Nanoseconds = 0;
+  private firstRequestedAt: Nanoseconds = NEVER;
   private arrived = 0;
   /** Whether sessions with a route connect when they start, and not when they need a server. */
   opensConnections = false;
@@ -226,11 +228,25 @@ export class ClientGroup {
     return this.waiting.length;
   }
 
-  /** Whether an execution is under way that its weight counts as if it were whole. */
-  get isInJob(): boolean {
+  noteRequest(): void {
+    this.requestedAt = this.context.sim.now;
+    this.firstRequestedAt = Math.min(this.firstRequestedAt, this.requestedAt);
+  }
+
+  private get busySessions(): number {
+    return this.sessions.filter(({ activity }) => activity !== 'idle').length;
+  }
+
+  /** The executions under way that the group's weight counts as if they were whole. */
+  get openExecutions(): number {
     const { every, schedule } = this.options;
-    if (!this.jobWeight || !(every || schedule?.job?.lasts === null)) return false;
-    return this.sessions.some(({ activity }) => activity !== 'idle');
+    return this.jobWeight && (every || schedule?.job?.lasts === null) ? this.busySessions : 0;
+  }
+
+  /** The time from the first request to the end of the latest. */
+  get timeAtWork(): Nanoseconds {
+    const until = this.busySessions > 0 ? this.context.sim.now : this.endedAt;
+    return Math.max(0, until - this.firstRequestedAt);
   }
 
   /**
@@ -347,7 +363,7 @@ export class ClientGroup {
     const next = this.nextIdle();
     events.invoked.emit(-1 - index, script.index);
     this.arrived++;
-    this.requestedAt = sim.now;
+    this.noteRequest();
     this.waiting.push({ at: sim.now, script });
     if (this.isDown) this.sessions[0]!.failArrivals(APPLICATION_DOWN);
     else if (next) sim.wake(next.process, next.ticket);

@@ -212,6 +212,7 @@ export class Session {
       const since = this.startsOnThread ? began : arrival.at;
       if (this.failure === null) this.acknowledged(arrival, since, began);
       else yield* this.failed(arrival);
+      group.endedAt = sim.now;
       if (this.failure === NO_VALUE) break; // pgbench would abort the client
       if (sim.now === began && rate === null) yield sim.hold(EMPTY_SCRIPT_TIME);
       if (connectionPerTransaction || this.endsRequest()) connections.closeAll();
@@ -324,7 +325,7 @@ export class Session {
 
   private invoke(script: Script): void {
     this.request = script;
-    this.group.requestedAt = this.group.context.sim.now;
+    this.group.noteRequest();
     this.group.context.events.invoked.emit(this.number, script.index);
   }
 

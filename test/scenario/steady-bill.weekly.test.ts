@@ -4,6 +4,8 @@ import type { RunResult } from '../../src/measure/result.ts';
 import type { World } from '../../src/run/build/world.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
+import { localSimulator } from '../../src/studies/local-simulator.ts';
+import { review } from '../../src/studies/review/review.ts';
 
 const SECONDS_PER_MONTH = 730 * 3600;
 
@@ -267,6 +269,8 @@ ${more}`);
     ['every hour', `app: {count: 4, ${REMOTE}}`, '[6s, 3606s]', 20],
     ['that think', `app: {count: 40, think: 200ms, ${REMOTE}}`, '11s', 4],
     ['that are paced', `app: {count: 20, every: 1s, ${REMOTE}}`, '6s', 5],
+    ['that are paced, at once', `app: {count: 20, every: 1s, ${REMOTE}}`, '1500ms', 10],
+    ['that are paced, from the warm-up', `app: {count: 20, every: 1s, ${REMOTE}}`, '500ms', 10],
     ['with a rate, to the end', `app: {count: 40, rate: 200/s, ${REMOTE}}`, '27s', 20],
     ['beside busier ones', `app: {count: 1, ${REMOTE}}, b: {${LOCAL}, run: other}`, '6s', 4],
     [
@@ -332,6 +336,30 @@ ${more}`);
       expect(verdictWith(`job: {${timing}, ${BLOCK}}`)).toBe(true);
     });
 
+    test('on fixed charges passes without a job', () => {
+      const app = withLock(
+        `app: {count: 4, rate: 20/s, ${REMOTE}}, job: {at: '02:00', ${BLOCK}}`,
+        4,
+        'slo: [cost.instances < 1000]',
+      );
+      expect(simulator(app).slo[0].holds).toBe(true);
+    });
+
+    test('does not pass on an untypical part of the day', () => {
+      const app = `app: {count: 4, rate: {daily: {'00:00': 20/s, '12:00': 200/s}}, ${REMOTE}}`;
+      expect(simulator(withLock(app, 4, 'slo: [cost.monthly < 1000]')).slo[0].undecided).toBe(true);
+    });
+
+    test('does not pass on the usage that an early job has left to a closed loop', () => {
+      const app = `app: {count: 20, think: 500ms, ${REMOTE}}`;
+      const { metrics } = simulate(withLock(app)) as RunResult;
+      const [monthly, traffic] = [metrics['cost.monthly']!, trafficOf({ metrics })];
+      const limits = [-0.1, 1].map((share) => `cost.monthly < ${monthly + share * traffic}`);
+      const slo = `slo: [${limits.join(', ')}]`;
+      const [low, safe] = simulator(withLock(`${app}, job: {at: 1500ms, ${BLOCK}}`, 10, slo)).slo;
+      expect([low.holds, safe.holds]).toEqual([false, true]);
+    });
+
     test('fails if the rest of the bill exceeds it', () => {
       expect(verdictWith(`job: {at: '02:00', ${BLOCK}}`, 10)).toBe(false);
     });
@@ -345,8 +373,72 @@ ${more}`);
     },
   );
 
+  test('a safe cost limit passes although the last of several executions is unfinished', () => {
+    const run = withLock(
+      `job: {every: 14s, starts: 2s, ${BLOCK}}`,
+      4,
+      'slo: [cost.monthly < 1000]',
+    );
+    expect((simulate(run) as RunResult).slo![0]!.holds).toBe(true);
+  });
+
+  describe('a review', () => {
+    const file = (seconds: number, jobs: string, limit = 1000) => {
+      const loaded = loadScenario(`
+duration: ${seconds}s
+warmup: 1s
+network: {zones: {a: us-east-1, far: us-west-2}, rtt: {us-east-1~us-west-2: 2ms}}
+servers: {pg1: {zone: a}}
+hardware: {db: {instance: m7g.large}}
+slo: [cost.region_traffic < ${limit}]
+workload:
+  pgbench: {scale: 1}
+  transactions:
+    dump: SELECT * FROM pgbench_accounts WHERE aid BETWEEN 1 AND 20000
+    endless: SELECT pg_sleep(600)
+  clients: {app: {count: 4, rate: 250/s, ${REMOTE}}, ${jobs}}
+`);
+      if (!loaded.ok) throw new Error(loaded.problems[0].why);
+      return loaded.runs[0]!;
+    };
+    const reviewed = (run, more = {}) =>
+      review(run, { depth: 'confirm', seed: 1, recovery: false, ...more }, localSimulator());
+    const DUMP = 'zone: far, connect: pg1, run: dump';
+
+    test.each([
+      ['in its duration', `job: {every: 30s, starts: 5s, ${DUMP}}`, {}],
+      ['that is rare in it', `job: {every: 1min, starts: 5s, ${DUMP}}`, {}],
+      ['at a stated mean load', `job: {every: 30s, starts: 5s, ${DUMP}}`, { meanShare: 1 }],
+      ['beside another', `a: {at: [5s, 35s], ${DUMP}}, b: {at: [25s, 55s], ${DUMP}}`, {}],
+      [
+        'of a stated length',
+        `job: {at: [25s, 55s], for: 3s, count: 9, rate: 2000/s, ${REMOTE}}`,
+        {},
+      ],
+      [
+        'that begins at once',
+        `job: {at: [2s, 32s], for: 5s, count: 9, rate: 1000/s, ${REMOTE}}`,
+        {},
+      ],
+    ])('bills a job %s like a long run', async (_, jobs, more) => {
+      const long = trafficOf(simulate(file(61, jobs)));
+      const { review: found, runs } = await reviewed(file(18, jobs, 1.2 * long), more);
+      expect(trafficOf(runs.billed.result) / long).toBeCloseTo(1, 1);
+      expect(found.checks[0]!.holds).toBe(true);
+    });
+
+    test('passes no cost limit on a job that never finishes', async () => {
+      const jobs = "job: {at: '02:00', zone: far, connect: pg1, run: endless}";
+      expect((await reviewed(file(18, jobs))).review.checks[0]!.undecided).toBe(true);
+    });
+  });
+
   test.each([
     ['', 'pg1, connection: per-transaction'],
+    [
+      'haproxy: {zone: far}\npatroni: {}\netcd: {members: [a]}',
+      'haproxy.primary, connection: per-transaction',
+    ],
     ['pgbouncer: {main: {server: pg1, zone: far}}', 'pgbouncer.main'],
     ['haproxy: {zone: far}\npatroni: {}\netcd: {members: [a]}', 'haproxy.primary'],
     ['pgpool: {zone: far}', 'pgpool.main'],

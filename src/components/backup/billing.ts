@@ -25,8 +25,10 @@ export function backupCharges(
   const charge = (item: string, price: Charge['price'], bytes: (kept: Kept) => number): Charge => {
     const start = () => {
       const rates = cluster.startRates();
-      return (isUnweighted = false) =>
-        bytes(keptUnder(policy, cluster.dataBytes(), rates(isUnweighted).all)) / GIB;
+      return (omitsJobs = false) => {
+        const { all, jobs = 0 } = rates();
+        return bytes(keptUnder(policy, cluster.dataBytes(), omitsJobs ? all - jobs : all)) / GIB;
+      };
     };
     return { category: 'backups', subject, item, price, usage: { kind: 'steady', start } };
   };

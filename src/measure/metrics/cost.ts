@@ -3,7 +3,7 @@ import { isRare } from '../../workload/job-weight.ts';
 import { type Charge, COST_CATEGORIES, type CostCategory, type Usage } from '../charges.ts';
 import type { MetricDefinition, MetricFamily } from '../family.ts';
 import { lower, type Meaning } from '../meaning.ts';
-import { groupsOfSessions, type Observed } from '../observed.ts';
+import { groupsOfSessions, type Observed, type ObservedGroup } from '../observed.ts';
 import type { BillItem } from '../result.ts';
 
 /** Cloud providers turn an hourly price into a monthly one with 730 hours. */
@@ -47,24 +47,24 @@ function dollars(name: string, meaning: Meaning, doc: string): MetricDefinition 
 function startMeter(
   usage: Usage,
   run: Observed,
-): (elapsed: Nanoseconds, isUnweighted: boolean) => number {
+): (elapsed: Nanoseconds, omitsJobs: boolean) => number {
   switch (usage.kind) {
     case 'fixed':
       return () => usage.quantity;
     case 'level':
       return () => 0;
     case 'counter': {
-      const [weighted, unweighted] = [usage.read(false), usage.read(true)];
-      return (elapsed, isUnweighted) =>
-        perMonth(usage.read(isUnweighted) - (isUnweighted ? unweighted : weighted), elapsed);
+      const [withJobs, withoutJobs] = [usage.read(false), usage.read(true)];
+      return (elapsed, omitsJobs) =>
+        perMonth(usage.read(omitsJobs) - (omitsJobs ? withoutJobs : withJobs), elapsed);
     }
     case 'estimate': {
       const since = usage.start();
-      return (elapsed, isUnweighted) => perMonth(since(isUnweighted), elapsed);
+      return (elapsed, omitsJobs) => perMonth(since(omitsJobs), elapsed);
     }
     case 'steady': {
       const quantity = usage.start();
-      return (_, isUnweighted) => quantity(isUnweighted);
+      return (_, omitsJobs) => quantity(omitsJobs);
     }
     case 'cpu-surplus': {
       const { cpu, cores } = run.hosts.find(({ name }) => name === usage.host)!;
@@ -80,6 +80,10 @@ function startMeter(
 
 function isMetered({ kind }: Usage): boolean {
   return kind !== 'fixed' && kind !== 'level';
+}
+
+function isCounted({ kind }: Usage): boolean {
+  return kind === 'counter' || kind === 'estimate';
 }
 
 /** Whether more work could raise a bill. */
@@ -111,26 +115,51 @@ function observeEvents(
 /** What a month uses: the quantity of each charge (0 for a level), and the transactions. */
 interface Month {
   readonly quantities: readonly number[];
+  readonly withoutJobs: readonly number[];
   readonly transactions: number;
-  /** For each group that is no rare job, the rate of its progress; NaN if nothing was due. */
+  /** For each of the `usualGroups`, the rate of its progress; NaN if nothing was due. */
   readonly paces: readonly number[];
+  /** The share of the time in which rare jobs were at work. */
+  readonly jobShare: number;
+}
+
+function usualGroups({ groups }: Observed): ObservedGroup[] {
+  return groups.filter(({ jobWeight, progress }) => !isRare(jobWeight) && progress);
 }
 
 /** Starts measuring all charges now. The returned function extrapolates the time since. */
-function startMonth(run: Observed): (elapsed: Nanoseconds, isUnweighted?: boolean) => Month {
+function startMonth(run: Observed): (elapsed: Nanoseconds) => Month {
   const { acknowledged } = run.workload;
   const before = acknowledged.count;
   const meters = run.charges.map(({ usage }) => startMeter(usage, run));
-  const progress = () =>
-    run.groups.flatMap((group) => (isRare(group.jobWeight) ? [] : (group.progress ?? [])));
-  const first = progress();
-  return (elapsed, isUnweighted = false) => ({
-    quantities: meters.map((meter) => meter(elapsed, isUnweighted)),
+  const progress = () => usualGroups(run).map((group) => group.progress!);
+  const jobTime = () =>
+    run.groups.reduce((sum, each) => sum + (isRare(each.jobWeight) ? each.timeAtWork! : 0), 0);
+  const [first, earlier] = [progress(), jobTime()];
+  return (elapsed) => ({
+    quantities: meters.map((meter) => meter(elapsed, false)),
+    withoutJobs: meters.map((meter) => meter(elapsed, true)),
     transactions: perMonth(acknowledged.count - before, elapsed),
     paces: progress().map(
       ({ done, due }, i) => (done - first[i]!.done) / (due - first[i]!.due || NaN),
     ),
+    jobShare: Math.min(1, (jobTime() - earlier) / elapsed || 0),
   });
+}
+
+/**
+ * Bounds the share of all usage that rare jobs have held up, if no earlier time shows the usual
+ * pace. A group loses no more than the time of the jobs, and none of the time in which it thinks.
+ */
+function lostWithoutBaseline(run: Observed, { paces, jobShare }: Month): [number, number] {
+  const bounds = usualGroups(run).flatMap(({ options: { rate, every, think, sessions } }, i) => {
+    const kept = rate !== null || every ? paces[i]! : think?.mean ? paces[i]! / sessions : 0;
+    const most = Math.max(0, Math.min(jobShare, 1 - kept));
+    const isKnown = most < 1 && (rate !== null || (every && !run.usualLoadVaries));
+    return Number.isNaN(most) ? [] : { least: isKnown ? most : 0, most };
+  });
+  const most = Math.max(0, ...bounds.map((each) => each.most));
+  return [Math.min(most, ...bounds.map(({ least }) => least)), most];
 }
 
 /** Returns the largest share of its throughput that a group has lost since `before`. */
@@ -220,7 +249,6 @@ export const costFamily: MetricFamily = {
       },
       report: (sheet) => {
         const whole = window.monthAfter(sheet.elapsed);
-        const unweighted = window.monthAfter(sheet.elapsed, true);
         const healthy = beforeFailures === undefined ? whole : weight === 0 ? beforeFailures : null;
         const usualOf = (charge: Charge) => {
           if (!isOfCpuTime(charge)) return healthy;
@@ -231,21 +259,28 @@ export const costFamily: MetricFamily = {
         const blend = (usual: number, all: number) => usual + weight * (all - usual);
         // A job may hold up other clients. Their usage is restored as far as it has fallen, and at
         // most by the share of their throughput that they have lost.
-        const prevented = (i: number, base: number) => {
-          const ofJobs = weight * (unweighted.quantities[i]! - whole.quantities[i]!);
-          const fall = (1 - weight) * (before.quantities[i]! - base) + ofJobs;
-          return Math.max(0, Math.min(fall, (1 - weight) * lost * before.quantities[i]!));
+        const [least, most] = beforeEvents ? [0, 0] : lostWithoutBaseline(run, healthy ?? whole);
+        const shareAt = (loss: number) => (1 - loss) / (1 - weight * loss);
+        const prevented = ({ usage }: Charge, i: number, { withoutJobs }: Month) => {
+          if (!beforeEvents)
+            return isCounted(usage) ? withoutJobs[i]! * (1 / shareAt(least) - 1) : 0;
+          const usual = beforeEvents.withoutJobs[i]!;
+          return (1 - weight) * Math.max(0, Math.min(usual - withoutJobs[i]!, lost * usual));
         };
-        const transactions = blend(before.transactions, whole.transactions);
+        const transactions = blend(before.transactions, whole.transactions) / shareAt(least);
         const items = run.charges.map((charge, i) => {
           const { usage } = charge;
           if (usage.kind === 'level') return itemOf(charge, usage.read(sheet.values));
-          const base = (usualOf(charge) ?? whole).quantities[i]!;
-          return itemOf(
-            charge,
-            Math.max(0, blend(base, whole.quantities[i]!) + prevented(i, base)),
-          );
+          const base = usualOf(charge) ?? whole;
+          const quantity = blend(base.quantities[i]!, whole.quantities[i]!);
+          return itemOf(charge, Math.max(0, quantity + prevented(charge, i, base)));
         });
+        sheet.jobUsage = {
+          items: run.charges
+            .map((charge, i) => itemOf(charge, whole.quantities[i]! - whole.withoutJobs[i]!))
+            .filter(({ quantity }) => quantity > 0),
+          leastShare: shareAt(most) / shareAt(least),
+        };
         const isInexact = (charge: Charge) => isMetered(charge.usage) && usualOf(charge) === null;
         const inexact = items.filter((_, i) => isInexact(run.charges[i]!));
         sheet.billedWithFault = total(inexact.map(({ monthly }) => monthly ?? 0))!;

@@ -136,6 +136,9 @@ export function dependsOnRun({ when, factor }: Gap): boolean {
   return factor !== undefined || (when !== undefined && when.quantity !== 'faults');
 }
 
+/** The subject of the gaps that leave a bill's fixed charges as they are. */
+export const OF_USAGE = 'inexact-cost';
+
 /** The subject of a gap which says that the real server would not start. */
 export const STARTUP = 'startup';
 

@@ -40,6 +40,8 @@ interface Written {
 export interface WalRates {
   readonly all: number;
   readonly images: number;
+  /** The part of `all` that jobs write. */
+  readonly jobs?: number;
 }
 
 interface Steady {
@@ -116,6 +118,7 @@ function watch(cluster: readonly Server[]): (seconds: number) => Steady {
     const streamed = main.withPadding(bytes, total('padding'), seconds);
     const ratesWith = (moreBytes: number, moreImages: number): WalRates => ({
       all: (bytes + moreBytes) / seconds,
+      jobs: (jobs + moreBytes) / seconds,
       images: (Math.max(0, images) + total('jobImages') + moreImages) / seconds,
     });
     return {

@@ -86,13 +86,16 @@ function startCounting(
   network: Network,
   clusters: readonly SteadyWal[],
   covers: (from: Host, to: Host) => boolean,
-): (isUnweighted?: boolean) => number {
-  const sent = (isUnweighted: boolean) =>
+): (omitsJobs?: boolean) => number {
+  const sent = (omitsJobs: boolean) =>
     network
       .usedPaths()
       .filter(({ from, to }) => covers(from, to))
-      .reduce((sum, path) => sum + path.wireBytes - (isUnweighted ? 0 : path.excessBytes), 0);
-  const [weighted, unweighted] = [sent(false), sent(true)];
+      .reduce(
+        (sum, path) => sum + path.wireBytes - (omitsJobs ? path.jobBytes : path.excessBytes),
+        0,
+      );
+  const [withJobs, withoutJobs] = [sent(false), sent(true)];
   const corrections = clusters
     .filter(({ servers }) => servers.some((a) => servers.some((b) => covers(a.host, b.host))))
     .map((cluster) => {
@@ -104,8 +107,8 @@ function startCounting(
       const ratio = cluster.start();
       return () => (streamed() - earlier) * (ratio() - 1) * (1 + HEADER_BYTES / SEGMENT_BYTES);
     });
-  return (isUnweighted = false) => {
-    const since = sent(isUnweighted) - (isUnweighted ? unweighted : weighted);
+  return (omitsJobs = false) => {
+    const since = sent(omitsJobs) - (omitsJobs ? withoutJobs : withJobs);
     const corrected = corrections.reduce((sum, each) => sum + each(), since);
     return Math.max(0, corrected) / GIB;
   };

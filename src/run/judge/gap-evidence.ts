@@ -102,6 +102,7 @@ function connectionRateOf({ scenario, metrics }: Witness): number {
  */
 function withQueueing({ factor, ...gap }: Gap, perStatement: number, witness: Witness): Gap {
   if (factor === undefined) return gap;
+  if (gap.kind === 'cost') return { ...gap, factor };
   const busy = busiestResource(witness.metrics)?.utilization ?? 0;
   const { secondsPerStatement: own } = gap;
   const total = own ? 1 + ((factor - 1) * perStatement) / own : factor;

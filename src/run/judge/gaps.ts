@@ -1,10 +1,13 @@
 /** Finds the gaps that could break a requirement which passes as it was simulated. */
 
+import { FIXED_CATEGORIES } from '../../measure/charges.ts';
 import { findInvariant } from '../../measure/invariants/catalog.ts';
+import { read } from '../../measure/reading.ts';
 import type { InvariantResult } from '../../measure/result.ts';
 import {
   type Gap,
   gapsHiding,
+  OF_USAGE,
   subjectsOf,
   undecidedByGaps,
 } from '../../measure/uncertainty/gaps.ts';
@@ -23,10 +26,14 @@ export function gapsBreaking(bound: BoundCheck): Gap[] {
 }
 
 /** Returns the furthest values that a term could really have. A rate above 0 stays above 0. */
-function extremesOf({ metric, value }: Term, { direction, factor }: Gap): number[] {
+function extremesOf({ metric, value, run }: Term, { subject, direction, factor }: Gap): number[] {
+  const spared = subject === OF_USAGE ? FIXED_CATEGORIES.map((each) => `cost.${each}`) : [];
+  if (spared.includes(metric.name)) return [];
+  const parts = metric.name === 'cost.monthly' ? spared : [];
+  const fixed = parts.reduce((sum, name) => sum + read(run.metrics).total(name), 0);
   const isBounded = factor !== undefined && value !== null;
   const ceiling = metric.concern === 'availability' ? 1 : Infinity;
-  const most = Math.min(ceiling, isBounded ? value * factor : Infinity);
+  const most = Math.min(ceiling, isBounded ? fixed + (value - fixed) * factor : Infinity);
   const least = isBounded ? value / factor : Math.min(value ?? 1, Number.MIN_VALUE);
   if (direction === 'unknown' || metric.better === null) return [least, most];
   return (direction === 'optimistic') === (metric.better === 'lower') ? [most] : [least];

@@ -145,6 +145,7 @@ export class AuroraLog implements RemoteWalStore {
     const writes = Math.ceil(bytes / BILLED_WRITE_BYTES);
     counts.writeIos += writes;
     const ofJobs = writes - Math.ceil((bytes - jobs.bytes) / BILLED_WRITE_BYTES);
+    counts.jobWriteIos += ofJobs;
     if (ofJobs > 0) counts.excessWriteIos += ofJobs * (1 - jobs.weighted / jobs.bytes);
     this.sentLsn = this.wantedLsn;
     this.nextBatchAt = this.sim.now + settings.batchInterval;

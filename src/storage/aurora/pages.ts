@@ -43,6 +43,7 @@ export class AuroraPages implements PageStore {
     }
     if (done === NEVER) return UNAVAILABLE;
     this.volume.counts.readIos += count;
+    if (this.log.host.runningJobWeight !== null) this.volume.counts.jobReadIos += count;
     this.volume.counts.excessReadIos += count * (1 - (this.log.host.runningJobWeight ?? 1));
     return done;
   }

@@ -19,7 +19,9 @@ export class VolumeCounts {
   /** Billable requests: pages read, and 4 KB units of each batch of WAL. */
   readIos = 0;
   writeIos = 0;
-  /** The parts of those by which jobs exceed their long-term mean. */
+  /** The parts of those that jobs cause, and by which jobs exceed their long-term mean. */
+  jobReadIos = 0;
+  jobWriteIos = 0;
   excessReadIos = 0;
   excessWriteIos = 0;
   batches = 0;

@@ -3,7 +3,7 @@
 import { mapAt } from '../../components/wiring/values.ts';
 import { scheduleOf } from '../../scenario/offered-load.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { isJob } from '../../workload/job-weight.ts';
+import { isJob, jobWeight } from '../../workload/job-weight.ts';
 import { meanLevel } from '../../workload/load-curve.ts';
 import { deriveOrThrow, prepareOrThrow } from '../experiments/executor.ts';
 import { expectedTps, windowOf } from '../shortcuts/window.ts';
@@ -51,7 +51,8 @@ export async function meanLoadOf(
         const { frozen: busiest } = peaks.reduce((a, b) =>
           b.phase.levels.get(name)! > a.phase.levels.get(name)! ? b : a,
         );
-        const ratio = (factor * meanLevel(scheduleOf(group), warmup, duration)) / highest;
+        const weight = (group.job && jobWeight(group, { from: warmup, to: duration })) || 1;
+        const ratio = (factor * weight * meanLevel(scheduleOf(group), warmup, duration)) / highest;
         const own = mapAt(copyOf(busiest), 'workload', 'clients', name);
         const { at: _, ...untimed } = own;
         clients[name] = isJob(group)

@@ -1,5 +1,5 @@
 /** The full-scale bill: that of the windows, with usage averaged over the whole run. */
-import { COST_CATEGORIES } from '../../measure/charges.ts';
+import { keyOf, withQuantity } from '../../measure/bill.ts';
 import { HOURS_PER_MONTH, isOfCpuTime } from '../../measure/metrics/cost.ts';
 import type { BillItem } from '../../measure/result.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -15,18 +15,16 @@ export function combinedBill(scenario: Scenario, windows: readonly Window[]): Bi
     const over = (some: readonly Window[]) =>
       surplusCredits(scenario, some, item) ?? meanQuantity(some, item);
     const base = over(isOfCpuTime(item) ? usual : windows);
-    const quantity = base + weight * (over(windows) - base);
-    return {
-      ...item,
-      quantity,
-      monthly: item.unitPrice === null ? null : quantity * item.unitPrice,
-    };
+    return withQuantity(item, base + weight * (over(windows) - base));
   });
   return items.filter(({ quantity }) => quantity > 0);
 }
 
-function keyOf({ category, subject, item }: BillItem): string {
-  return `${category}/${subject}/${item}`;
+/** See `JobUsage.leastShare`. */
+export function leastUsageShare(windows: readonly Window[]): number {
+  const timeOf = (share: (window: Window) => number) =>
+    windows.reduce((sum, each) => sum + each.standsFor * share(each), 0);
+  return timeOf(({ result }) => result.jobUsage?.leastShare ?? 1) / timeOf(() => 1);
 }
 
 function meanQuantity(windows: readonly Window[], item: BillItem): number {
@@ -70,21 +68,4 @@ function surplusCredits(scenario: Scenario, windows: readonly Window[], item: Bi
   if (!server) return null;
   const utilization = weightedMean(windows, `servers.${server.name}.cpu.utilization`) ?? 0;
   return (utilization - usage.baseline) * usage.vcpus * HOURS_PER_MONTH;
-}
-
-/** Returns the `cost` metrics of a bill at a throughput of `tps`. */
-export function costMetrics(bill: readonly BillItem[], tps: number): Map<string, number | null> {
-  const total = (items: readonly BillItem[]) =>
-    items.some(({ monthly }) => monthly === null)
-      ? null
-      : items.reduce((sum, { monthly }) => sum + monthly!, 0);
-  const monthly = total(bill);
-  const millions = (tps * 3600 * HOURS_PER_MONTH) / 1e6;
-  return new Map([
-    ...COST_CATEGORIES.map(
-      (name) => [`cost.${name}`, total(bill.filter(({ category }) => category === name))] as const,
-    ),
-    ['cost.monthly', monthly],
-    ['cost.per_million_transactions', monthly !== null && tps > 0 ? monthly / millions : null],
-  ]);
 }

@@ -195,7 +195,8 @@ function longJobs(parts: Parts): Warning[] {
 }
 
 function unbilledJobs(scenario: Scenario, { windows }: Parts): Warning[] {
-  return unbilledJobWarnings(scenario, windows[0]!.isBilledByUse, (name) => ({
+  if (!windows[0]!.result.jobUsage) return [];
+  return unbilledJobWarnings(scenario, (name) => ({
     hasBegun: windows.some(({ result }) => !isIdle(name, result.metrics)),
     isUnfinished: windows.some((each) => each.level.job?.name === name && isCutShort(each)),
   }));

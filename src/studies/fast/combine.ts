@@ -2,6 +2,7 @@
 
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { SECOND, toSeconds } from '../../kernel/time.ts';
+import { costMetrics } from '../../measure/bill.ts';
 import { scalingOf } from '../../measure/catalog.ts';
 import type { Origin } from '../../measure/estimation.ts';
 import { latenciesOf, SHORTEST_DELAY } from '../../measure/latency/tally.ts';
@@ -11,7 +12,6 @@ import type { BillItem } from '../../measure/result.ts';
 import type { SeriesPoints } from '../../measure/series/series.ts';
 import type { TwinRun } from '../experiments/instruments/long-run.ts';
 import type { Twin } from '../shortcuts/scaled-twin/twin.ts';
-import { costMetrics } from './bill.ts';
 import { fromWindows } from './window-metrics.ts';
 import { isCutShort, isFollowedByTwin, type Window } from './windows.ts';
 

@@ -9,6 +9,7 @@ import type { InvariantResult, RunResult } from '../../measure/result.ts';
 import { unaccepted } from '../../measure/uncertainty/gaps.ts';
 import { busiestResource } from '../../measure/utilization/busiest.ts';
 import { warningFields } from '../../measure/warnings.ts';
+import { lowUsageGaps } from '../../run/billing/fault-warnings.ts';
 import { groupingField } from '../../run/judge/guessed-grouping.ts';
 import { judgeCheck, judgeFigures } from '../../run/judge/judge.ts';
 import { gapsArisenIn, gapsOfRun } from '../../run/judge/run-gaps.ts';
@@ -18,11 +19,12 @@ import { matchField, matchWarnings } from '../../run/match-warnings.ts';
 import { rangesField } from '../../run/ranges.ts';
 import type { SharesByMetric } from '../../run/time-shares.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
+import { billWarnings } from '../../scenario/lint/load.ts';
 import { gapNamesField } from '../../scenario/lint/warning-names.ts';
 import { resultWarning } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { mapValues } from '../baseline/scenario-copies.ts';
-import { combinedBill } from './bill.ts';
+import { combinedBill, leastUsageShare } from './bill.ts';
 import { caveats } from './caveats.ts';
 import { combinedMetrics, combinedSeries, type Parts } from './combine.ts';
 import type { Exhaustion } from './credits.ts';
@@ -68,10 +70,14 @@ export function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[])
     ...(stalls.raised.size > 0 && { withUnfinished: Object.fromEntries(stalls.raised) }),
   };
   const lastingLatencies = lastingLatenciesOf(windows);
-  const warnings = caveats(scenario, parts, drained, stalls.seconds);
+  const warnings = [
+    ...caveats(scenario, parts, drained, stalls.seconds),
+    ...billWarnings(scenario, bill),
+  ];
   const gaps = [
     ...gapsOfRun(scenario, warnings, estimated.metrics),
     ...gapsArisenIn(windows.map(({ result }) => result)),
+    ...lowUsageGaps(scenario, leastUsageShare(windows)),
     ...unaccepted(boundedGaps(parts), scenario.acceptedGaps),
   ];
   const doubt = (check: Comparison): string | null => {

@@ -2,6 +2,7 @@
 
 import { toSeconds } from '../../kernel/time.ts';
 import type { Metric } from '../../measure/resolve.ts';
+import type { Gap } from '../../measure/uncertainty/gaps.ts';
 import { SATURATED } from '../../measure/utilization/resources.ts';
 import type { CheckRequirement } from '../../run/requirements.ts';
 import { requirementOf } from '../../run/requirements.ts';
@@ -33,6 +34,7 @@ import { statedChecks } from './after-loss.ts';
 import { findSlowBackupLink } from './backup-links.ts';
 import type { Clock } from './every-job.ts';
 import { type EveryJob, runEveryJob, withEveryJob } from './every-job.ts';
+import { billWithJobs, isBilledWhole } from './job-bill.ts';
 import { costOfWhole, type JobsOutcome, measureSaturation, RUNS_OF_JOBS } from './jobs.ts';
 import type { AddedRun, KnownWorkload, ReviewOptions } from './options.ts';
 import type { Review, Saturation } from './result.ts';
@@ -61,8 +63,9 @@ export interface LoadRuns extends Pick<Review, 'depth' | 'overload' | 'saturatio
   readonly wholes: readonly Sample[];
   /** The first of those, if it was asked for: it has the scenario's start and invariants. */
   readonly whole: Sample | null;
-  /** The run whose bill stands for a month. */
+  /** The run whose bill stands for a month. A confirmation adds the recurring jobs to that. */
   readonly billed: Sample;
+  readonly billGaps: readonly Gap[];
   /** The outcome of the whole scenario with its jobs. */
   readonly jobs: JobsOutcome;
   /** The longer windows, the cycles and the whole scenario, with every seed. */
@@ -94,6 +97,7 @@ export async function screenLoad(
     wholes: [],
     whole: null,
     billed,
+    billGaps: [],
     jobs: { unmet: [], dropped: null, crashes: [], events: [], runs: [] },
     added: [],
     close: [],
@@ -150,9 +154,6 @@ export async function confirmLoad(
     })),
   );
   const wholes = whole ? [whole, ...warm] : warm;
-  const ofOwnMean = options.meanShare === undefined ? wholes[0] : undefined;
-  const billed = ofOwnMean ?? (await runMeanLoad(given, simulator, options)) ?? windows[0];
-  if (billed === undefined) throw new Error('a baseline has at least one peak');
   // At a limit, only the cycles have the reviewed load.
   const atPeak = (i: number) =>
     atLimit
@@ -161,6 +162,16 @@ export async function confirmLoad(
   const withJobs = { ...everyJob, clocks: added.wants('jobs') ? clocks : [] };
   const ofJobs = atLimit ? { stop: atLimit.stop } : RUNS_OF_JOBS;
   const jobs = await runEveryJob(withJobs, simulator, { seed, ...ofJobs }, atPeak);
+
+  const withEach = jobs.runs.map((each) => each.whole);
+  const isBillable = known?.mean === undefined && isBilledWhole(run.scenario);
+  const full = jobs.runs.find(
+    (each) => isBillable && each.position === 0 && each.load === 1 && !each.whole.isStopped,
+  );
+  const ofOwnMean = options.meanShare === undefined ? (wholes[0] ?? full?.whole) : undefined;
+  const base = ofOwnMean ?? (await runMeanLoad(given, simulator, options)) ?? windows[0];
+  if (base === undefined) throw new Error('a baseline has at least one peak');
+  const { billed, billGaps } = billWithJobs(run.scenario, base, windows, [...withEach, ...wholes]);
 
   const isSame = windows.every((each, i) => each === earlier?.windows[i]);
   const atPeaks =
@@ -180,6 +191,7 @@ export async function confirmLoad(
     wholes,
     whole,
     billed,
+    billGaps,
     jobs,
     added: added.all,
     close: [...close, ...added.close],

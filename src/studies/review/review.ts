@@ -80,8 +80,9 @@ export async function review(
     ...(whole ? violationsIn(whole) : []),
     ...(faults?.violations ?? []),
   ].filter(({ text }) => simulated.every((each) => each.text !== text));
+  const gaps = [...lastingGaps(scenario), ...runs.billGaps];
   const checks = [
-    ...withKeys(withGaps(simulated, requirements, lastingGaps(scenario), all), requirements),
+    ...withKeys(withGaps(simulated, requirements, gaps, all), requirements),
     ...new Map(unstated.map((each) => [each.text, each])).values(),
   ];
   const { bill, metrics } = runs.billed.result;

@@ -19,6 +19,7 @@ import { cheapestOf, findUnfitness, type Search } from '../choose/standing.ts';
 import { meterOf, withLeftOut } from '../experiments/work-meter.ts';
 import { STANDARD_FAILURE } from '../failover/standard-failure.ts';
 import type { OnStep } from '../progress.ts';
+import { billWithJobs } from '../review/job-bill.ts';
 import { runForBill } from '../review/load.ts';
 import { review } from '../review/review.ts';
 import { CannotStudy, type Simulator } from '../simulator.ts';
@@ -147,10 +148,11 @@ async function currentOf({ whole, known, baseline, simulator }: Plan): Promise<S
   const options = { depth: 'screen', seed: baseline.seed, recovery: false, known } as const;
   const found = await review(whole, options, simulator);
   const { monthly, checks } = found.review;
-  const billed = monthly === null ? null : await runForBill(baseline, simulator);
+  const base = (monthly !== null && (await runForBill(baseline, simulator))) || found.runs.billed;
+  const { billed } = billWithJobs(whole.scenario, base, found.runs.windows);
   return {
     ...loadFigures(found),
-    ...(billed && { monthly: read(billed.result.metrics).value('cost.monthly') }),
+    monthly: read(billed.result.metrics).value('cost.monthly'),
     missed: missedOf(checks),
   };
 }

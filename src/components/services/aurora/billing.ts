@@ -14,9 +14,9 @@ export interface AuroraUsage extends ServiceUsage {
    * Returns the billed requests so far, over all servers: one for each page read from storage, and
    * one for each log write of up to 4 KiB, whatever the number of copies.
    */
-  ioRequests(isUnweighted: boolean): number;
+  ioRequests(omitsJobs: boolean): number;
   /** Returns the log writes so far in the other regions of a global database, if it is in one. */
-  readonly replicatedWrites: ((isUnweighted: boolean) => number) | null;
+  readonly replicatedWrites: ((omitsJobs: boolean) => number) | null;
   /** By serverless server: starts measuring its mean capacity in ACUs. */
   readonly capacities: ReadonlyMap<string, () => () => number>;
 }
@@ -27,8 +27,8 @@ export function auroraBilling(scenario: Scenario, usage: AuroraUsage): Billing {
   const subject = usage.servers[0]!;
   const charges = usage.servers.flatMap((server) => serverCharges(scenario, usage, server, name));
   charges.push(stored(usage, name, isIoOptimized ? PRICES.optimizedStorage : PRICES.storage));
-  const millions = (read: (isUnweighted: boolean) => number) =>
-    ({ kind: 'counter', read: (isUnweighted = false) => read(isUnweighted) / 1e6 }) as const;
+  const millions = (read: (omitsJobs: boolean) => number) =>
+    ({ kind: 'counter', read: (omitsJobs = false) => read(omitsJobs) / 1e6 }) as const;
   if (!isIoOptimized) {
     const [item, price] = [`${name} I/O`, PRICES.io];
     const requests = millions(usage.ioRequests);

@@ -97,19 +97,19 @@ function billingOf(
   const { servers, nodes } = regions[index]!;
   const volume = volumes[index]!;
   const others = volumes.filter((each) => each !== volume);
-  const writesOf = ({ counts }: AuroraVolume, isUnweighted: boolean) =>
-    counts.writeIos - (isUnweighted ? 0 : counts.excessWriteIos);
-  const replicatedWrites = (isUnweighted: boolean) =>
-    others.reduce((sum, each) => sum + writesOf(each, isUnweighted), 0);
+  const writesOf = ({ counts }: AuroraVolume, omitsJobs: boolean) =>
+    counts.writeIos - (omitsJobs ? counts.jobWriteIos : counts.excessWriteIos);
+  const replicatedWrites = (omitsJobs: boolean) =>
+    others.reduce((sum, each) => sum + writesOf(each, omitsJobs), 0);
   return auroraBilling(scenario, {
     servers,
     storageHosts: [...new Set(nodes.flatMap(({ home, spare }) => [home, spare]))],
     isIoOptimized,
     storedBytes: () => volume.bytes,
-    ioRequests: (isUnweighted) =>
+    ioRequests: (omitsJobs) =>
       volume.counts.readIos -
-      (isUnweighted ? 0 : volume.counts.excessReadIos) +
-      writesOf(volume, isUnweighted),
+      (omitsJobs ? volume.counts.jobReadIos : volume.counts.excessReadIos) +
+      writesOf(volume, omitsJobs),
     replicatedWrites: index > 0 ? replicatedWrites : null,
     capacities: new Map(serverless?.servers.map((name) => [name, () => meter!.startMean(name)])),
   });

@@ -4,7 +4,6 @@ import { type Nanoseconds, NEVER, toSeconds } from '../../../kernel/time.ts';
 import type { Charge } from '../../../measure/charges.ts';
 import { type Tally, TallyMeter } from '../../../measure/latency/tally.ts';
 import { ALL_STATES, observeErrors } from '../../../measure/metrics/clients/errors.ts';
-import { hasUsageCharges } from '../../../measure/metrics/cost.ts';
 import { groupsOfSessions } from '../../../measure/observed.ts';
 import type { RunResult } from '../../../measure/result.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../../postgres/heap/vacuum-skip.ts';
@@ -57,8 +56,6 @@ export interface WindowReading {
   readonly diskRates: ReadonlyMap<string, readonly number[]>;
   /** The hosts' charges for CPU credits, which are the same in every window. */
   readonly charges: readonly Charge[];
-  /** Whether the bill has any charge for usage. */
-  readonly isBilledByUse: boolean;
 }
 
 export const WINDOW: Instrument<WindowInput, WindowReading | Refused> = {
@@ -89,8 +86,7 @@ export const WINDOW: Instrument<WindowInput, WindowReading | Refused> = {
       return after.taken.map((tokens, i) => (tokens - taken[i]!) / toSeconds(after.at - at));
     });
     const charges = world.observed.charges.filter(({ usage }) => usage.kind === 'cpu-surplus');
-    const isBilledByUse = hasUsageCharges(world.observed.charges);
-    return { result, tallies: meter.finish(), diskRates, charges, isBilledByUse };
+    return { result, tallies: meter.finish(), diskRates, charges };
   },
 };
 
