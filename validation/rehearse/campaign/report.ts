@@ -112,7 +112,8 @@ function datesOf(rows: readonly Row[]): string {
   return dates.length > 1 ? `from ${dates[0]} to ${dates.at(-1)}` : `on ${dates[0]}`;
 }
 
-function pgpoolSection(rows: readonly Row[]): string {
+function pgpoolSection(rows: readonly Row[], today: readonly Row[]): string {
+  const corrected = today.filter((row) => !differs(row)).map(({ id }) => id);
   return `## Pgpool-II
 
 These tests draw a layout, its checks and one or two faults. Pgpool-II runs its sample scripts for
@@ -122,7 +123,10 @@ ${table(SCORE_HEAD, [scoreOf(rows)])}
 ${harmsOf(rows)}
 ${sharpnessOf(rows)}
 
-${details(rows.filter(differs))}`;
+${details(rows.filter(differs), corrected)}
+Today's model has this score on the same runs, which is not blind:
+
+${table(SCORE_HEAD, [scoreOf(today)])}`;
 }
 
 export async function writeReport(): Promise<void> {
@@ -172,7 +176,7 @@ Today's model has this score on the same runs, which is not blind:
 
 ${table(SCORE_HEAD, [scoreOf(rolesToday)])}
 
-${pgpoolSection(pgpool)}
+${pgpoolSection(pgpool, await predictRows(pgpool, false))}
 ## Method
 
 [A rehearsal](../docs/property-tests.md#confirm-a-counterexample-on-a-real-cluster)
