@@ -1,7 +1,7 @@
 /** Arithmetic on bills that are put together from several runs. */
 
 import { COST_CATEGORIES } from './charges.ts';
-import { HOURS_PER_MONTH } from './metrics/cost.ts';
+import { HOURS_PER_MONTH, total } from './metrics/cost.ts';
 import type { BillItem } from './result.ts';
 
 export function keyOf({ category, subject, item }: BillItem): string {
@@ -29,15 +29,12 @@ export function addItems(
 
 /** Returns the `cost` metrics of a bill at a throughput of `tps`. */
 export function costMetrics(bill: readonly BillItem[], tps: number): Map<string, number | null> {
-  const total = (items: readonly BillItem[]) =>
-    items.some(({ monthly }) => monthly === null)
-      ? null
-      : items.reduce((sum, { monthly }) => sum + monthly!, 0);
-  const monthly = total(bill);
+  const sum = (items: readonly BillItem[]) => total(items.map(({ monthly }) => monthly));
+  const monthly = sum(bill);
   const millions = (tps * 3600 * HOURS_PER_MONTH) / 1e6;
   return new Map([
     ...COST_CATEGORIES.map(
-      (name) => [`cost.${name}`, total(bill.filter(({ category }) => category === name))] as const,
+      (name) => [`cost.${name}`, sum(bill.filter(({ category }) => category === name))] as const,
     ),
     ['cost.monthly', monthly],
     ['cost.per_million_transactions', monthly !== null && tps > 0 ? monthly / millions : null],

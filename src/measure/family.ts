@@ -4,7 +4,7 @@ import type { Meaning } from './meaning.ts';
 import type { Observed, ObservedComponent } from './observed.ts';
 import type { LatencyFigure } from './requests/figures.ts';
 import { SHORTEST_STALL } from './requests/stall.ts';
-import type { BillItem, JobUsage } from './result.ts';
+import type { BillItem, MeteredJobs } from './result.ts';
 import type { GaugeSummary } from './series/gauge.ts';
 import type { SeriesPoints } from './series/series.ts';
 import type { SharedMeters } from './shared-meters.ts';
@@ -176,7 +176,7 @@ export class MetricSheet {
   readonly bill: BillItem[] = [];
   /** The dollars of `bill` that are extrapolated from a time with a fault or a rare job. */
   billedWithFault = 0;
-  jobUsage: Pick<JobUsage, 'items' | 'leastShare'> = { items: [], leastShare: 1 };
+  jobUsage: MeteredJobs = { items: [], cpuTime: [], leastShare: 1 };
   /** Whether the run ends during a recurring job, whose weight would understate its WAL. */
   isInDiscountedJob = false;
   /** How long the run was observed after its warm-up. */

@@ -19,8 +19,8 @@ import { RequestMeter } from './requests/meter.ts';
 import type {
   BillItem,
   InvariantResult,
-  JobUsage,
   LostCommit,
+  MeteredJobs,
   Outage,
   PartialOutage,
   RunEvent,
@@ -58,8 +58,7 @@ export interface Measured {
   readonly bill: BillItem[];
   /** The dollars of `bill` that are extrapolated from a time with a fault or a rare job. */
   readonly billedWithFault: number;
-  /** See `JobUsage`. */
-  readonly jobUsage: Pick<JobUsage, 'items' | 'leastShare'>;
+  readonly jobUsage: MeteredJobs;
   readonly ledger: LedgerReport;
   /** The first lost commits. */
   readonly losses: LostCommit[];

@@ -450,7 +450,7 @@ export interface RunResult extends Warned, Matched, Diagnosed, Accounted, Transc
   precision?: Precision;
   /** The items that sum to `cost.monthly`. */
   bill: BillItem[];
-  /** For studies. Present if the bill has a charge for usage. */
+  /** For studies. Present if the bill has a charge for usage. Not in the JSON. */
   jobUsage?: JobUsage;
   /** Present if the figures are estimates, as with `--fast`. */
   estimated?: Estimation;
@@ -519,11 +519,17 @@ export interface LastingLatency {
 
 /** What jobs do to a run's bill. */
 export interface JobUsage {
-  /** The recurring jobs that the run has weighted, and those of them that it has cut short. */
-  readonly jobs: readonly string[];
+  /** The recurring jobs that began after the warm-up, and the open ones that finished nothing. */
+  readonly weights: { readonly [job: string]: number };
   readonly unfinished: readonly string[];
-  /** Their part of the bill, without CPU time. */
+  /** The lowest share of its executions that one of the others has finished. */
+  readonly finishedShare: number;
+  /** The jobs' part of the bill, without CPU time. */
   readonly items: readonly BillItem[];
-  /** The bill has at least this share of the usage, of which jobs may have held up the rest. */
+  /** The CPU time of all clients, without weights. Credits that are left over are negative. */
+  readonly cpuTime: readonly BillItem[];
+  /** The bill has at least this share of the usage. Jobs may have held up or not done the rest. */
   readonly leastShare: number;
 }
+
+export type MeteredJobs = Pick<JobUsage, 'items' | 'cpuTime' | 'leastShare'>;

@@ -383,19 +383,23 @@ ${more}`);
   });
 
   describe('a review', () => {
-    const file = (seconds: number, jobs: string, limit = 1000) => {
+    const file = (seconds: number, jobs: string, limit = 1000, instance = 'm7g.large') => {
       const loaded = loadScenario(`
 duration: ${seconds}s
 warmup: 1s
 network: {zones: {a: us-east-1, far: us-west-2}, rtt: {us-east-1~us-west-2: 2ms}}
 servers: {pg1: {zone: a}}
-hardware: {db: {instance: m7g.large}}
+hardware: {db: {instance: ${instance}}}
 slo: [cost.region_traffic < ${limit}]
 workload:
   pgbench: {scale: 1}
   transactions:
     dump: SELECT * FROM pgbench_accounts WHERE aid BETWEEN 1 AND 20000
     endless: SELECT pg_sleep(600)
+    burn: |
+      -- name: burn
+      SELECT abalance FROM pgbench_accounts WHERE aid = 1
+  statements: {burn: {startup_time: 8s}}
   clients: {app: {count: 4, rate: 250/s, ${REMOTE}}, ${jobs}}
 `);
       if (!loaded.ok) throw new Error(loaded.problems[0].why);
@@ -425,6 +429,25 @@ workload:
       const { review: found, runs } = await reviewed(file(18, jobs, 1.2 * long), more);
       expect(trafficOf(runs.billed.result) / long).toBeCloseTo(1, 1);
       expect(found.checks[0]!.holds).toBe(true);
+    });
+
+    test.each([
+      ['beyond the baseline', 't4g.micro', true],
+      ['within the baseline', 't4g.large', false],
+    ])('bills the CPU credits of a job %s like a long run', async (_, instance, isCharged) => {
+      const jobs = 'job: {count: 2, every: 1min, starts: 5s, zone: a, connect: pg1, run: burn}';
+      const long = (simulate(file(61, jobs, 1000, instance)) as RunResult).metrics;
+      const { metrics } = (await reviewed(file(18, jobs, 1000, instance))).runs.billed.result;
+      const credits = long['cost.cpu_credits']!;
+      expect(credits > 0).toBe(isCharged);
+      expect(Math.abs(metrics['cost.cpu_credits']! - credits)).toBeLessThanOrEqual(0.1 * credits);
+    });
+
+    test('bills a job with `for` once if the mean load and a whole run have it', async () => {
+      const jobs = `job: {at: [5s, 65s], for: 3s, count: 9, rate: 2000/s, ${REMOTE}}`;
+      const long = trafficOf(simulate(file(61, jobs)));
+      const { runs } = await reviewed(file(18, jobs), { whole: true, meanShare: 350 / 2250 });
+      expect(trafficOf(runs.billed.result) / long).toBeCloseTo(1, 1);
     });
 
     test('passes no cost limit on a job that never finishes', async () => {

@@ -193,7 +193,7 @@ export function itemOf(
 }
 
 /** Returns the sum, or null if any amount is unknown. */
-function total(amounts: readonly (number | null)[]): number | null {
+export function total(amounts: readonly (number | null)[]): number | null {
   return amounts.includes(null) ? null : amounts.reduce<number>((sum, each) => sum + each!, 0);
 }
 
@@ -258,7 +258,8 @@ export const costFamily: MetricFamily = {
         const lost = beforeEvents ? lostShare(beforeEvents, healthy ?? whole) : 0;
         const blend = (usual: number, all: number) => usual + weight * (all - usual);
         // A job may hold up other clients. Their usage is restored as far as it has fallen, and at
-        // most by the share of their throughput that they have lost.
+        // most by the share of their throughput that they have lost. Without a time before the job,
+        // only the least loss is restored. `shareAt` gives the share of the usage that it leaves.
         const [least, most] = beforeEvents ? [0, 0] : lostWithoutBaseline(run, healthy ?? whole);
         const shareAt = (loss: number) => (1 - loss) / (1 - weight * loss);
         const prevented = ({ usage }: Charge, i: number, { withoutJobs }: Month) => {
@@ -275,10 +276,12 @@ export const costFamily: MetricFamily = {
           const quantity = blend(base.quantities[i]!, whole.quantities[i]!);
           return itemOf(charge, Math.max(0, quantity + prevented(charge, i, base)));
         });
+        const used = run.charges.map((charge, i) => itemOf(charge, whole.quantities[i]!));
         sheet.jobUsage = {
           items: run.charges
             .map((charge, i) => itemOf(charge, whole.quantities[i]! - whole.withoutJobs[i]!))
             .filter(({ quantity }) => quantity > 0),
+          cpuTime: used.filter((each) => isOfCpuTime(each) && each.quantity !== 0),
           leastShare: shareAt(most) / shareAt(least),
         };
         const isInexact = (charge: Charge) => isMetered(charge.usage) && usualOf(charge) === null;

@@ -24,13 +24,16 @@ export function accountForJobs(
   // Executions that have finished show how much the open ones can lack.
   const open = begun.filter(({ openExecutions }) => openExecutions > 0);
   const shares = open.map((each) => doneBy(each) / (doneBy(each) + each.openExecutions) || 1);
+  const finishedShare = Math.min(1, ...shares);
+  const jobs = begun.filter(({ jobWeight }) => jobWeight);
   const unfinished = namesOf(open.filter((each) => doneBy(each) === 0));
   return {
     jobUsage: {
-      jobs: namesOf(begun.filter(({ jobWeight }) => jobWeight)),
+      ...jobUsage,
+      weights: Object.fromEntries(jobs.map((each) => [each.options.name, each.jobWeight!])),
       unfinished,
-      items: jobUsage.items,
-      leastShare: jobUsage.leastShare * Math.min(1, ...shares),
+      finishedShare,
+      leastShare: jobUsage.leastShare * finishedShare,
     },
     ofJobs: unbilledJobWarnings(scenario, (name) => ({
       hasBegun: namesOf(begun).includes(name),

@@ -2,7 +2,7 @@
 
 import { addItems, costMetrics } from '../../measure/bill.ts';
 import { FIXED_CATEGORIES } from '../../measure/charges.ts';
-import { read } from '../../measure/reading.ts';
+import { type Metrics, read } from '../../measure/reading.ts';
 import type { BillItem, JobUsage } from '../../measure/result.ts';
 import type { Gap } from '../../measure/uncertainty/gaps.ts';
 import {
@@ -44,49 +44,62 @@ export function billWithJobs(
   const names = listJobs(scenario);
   if (!own || names.length === 0) return { billed: base, billGaps: [] };
   const usual = withoutJobs(base);
+  const tpsOf = (of: Metrics) => read(of).amount('throughput.tps');
+  const jobsOf = ({ weights }: JobUsage) => Object.keys(weights);
   const counted: JobUsage[] = [];
-  const isCounted = (name: string) => counted.some(({ jobs }) => jobs.includes(name));
-  let bill = usual;
+  // The mean load includes a job with `for`.
+  const isBilled = (name: string) =>
+    counted.some((each) => jobsOf(each).includes(name)) ||
+    (!own.weights[name] && !isIdle(name, metrics) && !isJob(scenario.workload.clients.get(name)!));
+  let added: BillItem[] = [];
+  let least = own.leastShare;
   const measured = [base, ...windows, ...wholes]
-    .flatMap(({ result, isStopped }) => (!isStopped && result.jobUsage) || [])
-    .sort((a, b) => a.unfinished.length - b.unfinished.length);
-  for (const each of measured) {
-    if (each.jobs.every(isCounted)) continue;
+    .filter(({ result, isStopped }) => result.jobUsage && !isStopped)
+    .map(({ result }) => ({ each: result.jobUsage!, tps: tpsOf(result.metrics) }))
+    .sort((a, b) => a.each.unfinished.length - b.each.unfinished.length);
+  for (const { each, tps } of measured) {
+    const jobs = jobsOf(each);
+    const weight = Math.max(0, ...jobs.map((name) => (isBilled(name) ? 0 : each.weights[name]!)));
+    if (weight === 0) continue;
     // A frequent job runs beside each of the others, and counts once.
-    const again = counted.findLast(({ jobs }) => jobs.every((name) => each.jobs.includes(name)));
-    bill = addItems(bill, addItems(each.items, again?.items ?? [], -1), 1);
+    const again = counted.findLast((other) => jobsOf(other).every((name) => jobs.includes(name)));
+    added = addItems(added, addItems(each.items, again?.items ?? [], -1), 1);
+    // The jobs get all CPU time beyond that of `base`, which is too little at a lighter load.
+    added = addItems(added, addItems(each.cpuTime, own.cpuTime, -1), weight);
+    const hidden = each.cpuTime.length > 0 ? weight * (1 - tps / tpsOf(metrics)) || 0 : 0;
+    least = Math.min(least, each.finishedShare, 1 - hidden);
     counted.push(each);
   }
 
-  // A window holds a job with a stated length for ever.
+  const isUsage = ({ category }: BillItem) => !FIXED_CATEGORIES.includes(category);
+  // A job with `for` runs throughout a window, which counts for the job's share of the time.
   const held = recurringGroups(scenario).flatMap(({ name, job }) => {
-    if (!job?.lasts || isCounted(name) || !isIdle(name, metrics)) return [];
-    const [added] = windows
+    if (!job?.lasts || isBilled(name)) return [];
+    const [most] = windows
       .filter(({ result }) => !isIdle(name, result.metrics))
       .map((window) => addItems(withoutJobs(window), usual, -1).filter(isUsage))
       .sort((a, b) => dollarsOf(b) - dollarsOf(a));
-    if (added) bill = addItems(bill, added, Math.min(1, job.lasts / meanInterval(job)));
-    return added ? name : [];
+    if (most) added = addItems(added, most, Math.min(1, job.lasts / meanInterval(job)));
+    return most ? name : [];
   });
 
-  const missed = names.filter((name) => !isCounted(name) && isIdle(name, metrics));
+  const missed = names.filter((name) => !isBilled(name) && isIdle(name, metrics));
   const lacking = unbilledJobWarnings(scenario, (name) => ({
     hasBegun: !missed.includes(name) || held.includes(name),
     isUnfinished: counted.some(({ unfinished }) => unfinished.includes(name)),
   }));
-  const billGaps = [...declaredGaps(scenario, lacking), ...lowUsageGaps(scenario, own.leastShare)];
+  const billGaps = [...declaredGaps(scenario, lacking), ...lowUsageGaps(scenario, least)];
   if (held.length === 0 && counted.every((each) => each === own)) return { billed: base, billGaps };
-  const costs = Object.fromEntries(costMetrics(bill, read(metrics).amount('throughput.tps')));
+  const bill = addItems(usual, added, 1);
+  const costs = Object.fromEntries(costMetrics(bill, tpsOf(metrics)));
   const result = { ...base.result, bill, metrics: { ...metrics, ...costs } };
   return { billed: { ...base, result }, billGaps };
 }
 
+/** Includes the CPU credits that are left over, which a job spends first. */
 function withoutJobs({ result: { bill, jobUsage } }: Sample): BillItem[] {
-  return addItems(bill, jobUsage?.items ?? [], -1);
-}
-
-function isUsage({ category }: BillItem): boolean {
-  return !FIXED_CATEGORIES.includes(category);
+  const { items = [], cpuTime = [] } = jobUsage ?? {};
+  return [...addItems(bill, items, -1), ...cpuTime.filter(({ quantity }) => quantity < 0)];
 }
 
 function dollarsOf(items: readonly BillItem[]): number {

@@ -56,7 +56,7 @@ export interface Basis {
   readonly overrides?: readonly string[] | undefined;
   /** Whether clients without a `rate` were given the one that they reached. */
   readonly wasClosed: boolean;
-  /** The jobs, whose usage the bill leaves out. */
+  /** The jobs, whose usage an estimated bill leaves out. */
   readonly jobs: readonly string[];
   /** The times at which the whole scenario runs for those jobs. */
   readonly everyJob: Omit<EveryJob, 'baseline'>;

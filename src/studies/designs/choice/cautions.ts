@@ -16,7 +16,6 @@ import { sumOf } from '../../estimate/demand.ts';
 import { diskLabel } from '../../review/labels.ts';
 import { thinMarginText } from '../../review/margin.ts';
 import { awaitedRoundTrip } from '../../review/surviving-state.ts';
-import type { Basis } from '../basis/basis.ts';
 import { roomNotes } from '../limits.ts';
 import type { NamedServer } from '../server-names.ts';
 import type { Appraisal, Priced } from './appraisal.ts';
@@ -137,8 +136,8 @@ function disagreementsOf(confirmed: Confirmed): { sentences: string[]; changesAn
   return { sentences, changesAnswer: isBillOff || (!isKept && objection !== null) };
 }
 
-/** Returns the notes on what a design's hardware and bill assume. */
-export function purchaseNotes(chosen: Priced, { jobs }: Basis): string[] {
+/** Returns the notes on what a design's hardware and bill assume. The bill lacks `jobs`. */
+export function purchaseNotes(chosen: Priced, jobs: readonly string[]): string[] {
   const { need, machine } = chosen;
   const { burstableCaution } = need.outline.parts.design.hosting;
   const notes = roomNotes(need.current, diskOf(chosen));

@@ -27,7 +27,8 @@ import type { Examined } from './figures.ts';
 export function warningsOn(examined: Examined, basis: Basis): Warning[] {
   const { chosen, failures, confirmed } = examined;
   const thin = thinMargin(chosen, confirmed);
-  const notes = [...(confirmed ?? chosen.need.outline).notes, ...purchaseNotes(chosen, basis)];
+  const unbilled = confirmed ? [] : basis.jobs;
+  const notes = [...(confirmed ?? chosen.need.outline).notes, ...purchaseNotes(chosen, unbilled)];
   const ofRuns = confirmed?.runs.windows.flatMap(({ result }) => codedWarnings(result)) ?? [];
   return [
     ...overrideWarnings(examined, basis),
