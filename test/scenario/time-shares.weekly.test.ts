@@ -217,7 +217,9 @@ describe('the round trips through a pooler with free connections are not waiting
     ],
   ])('after %s', (_, set) => {
     const load = [CLOSED, `${APP}.count=4`, `${APP}.run=select-only`, 'duration=6s'];
-    const { metrics, timeShares } = runOf([...load, ...set, 'slo=[latency.p90 < 1s]']);
+    // Sessions that think for varying times get no jitter, so every round trip is the stated one.
+    const think = `${APP}.think={mean: 5ms}`;
+    const { metrics, timeShares } = runOf([...load, think, ...set, 'slo=[latency.p90 < 1s]']);
     // The client and the server are each one round trip from the pooler.
     expect(timeShares['latency.p90'].own.exact).toBeCloseTo(0.02 / metrics['latency.p90'], 2);
   });
