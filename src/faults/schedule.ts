@@ -17,8 +17,8 @@ import type { FaultWorld } from './world.ts';
 export interface FaultEffect<Fault> {
   /** The event log text for the start, without a full stop: 'pg1 loses power'. */
   begins(fault: Fault): string;
-  /** The event log text for the end, if the fault can be undone. */
-  ends?(fault: Fault): string;
+  /** The event log text for the end, if the fault can be undone. Called just before the end. */
+  ends?(fault: Fault, world: FaultWorld): string;
   /** Injects the fault now. Returns a function that undoes it, or null if there is none. */
   apply(world: FaultWorld, fault: Fault): (() => void) | null;
 }
@@ -130,9 +130,10 @@ function begin<Fault extends Timing>(
   return () => {
     if (hasEnded) return false;
     hasEnded = true;
+    const text = effect.ends?.(fault, world);
     undo();
     events.ended.emit(fault.index);
-    if (effect.ends) sim.trace.note('fault', effect.ends(fault));
+    if (text !== undefined) sim.trace.note('fault', text);
     return true;
   };
 }

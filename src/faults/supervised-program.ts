@@ -27,6 +27,7 @@ export class SupervisedProgram implements Program {
   readonly group: ProcessGroup;
   readonly restart: Program['restart'];
   readonly reload?: () => void;
+  readonly isDown?: () => boolean;
   private readonly world: Pick<FaultWorld, 'sim' | 'overlaps'>;
   private readonly options: SupervisedOptions;
   private readonly members: readonly Program[];
@@ -45,6 +46,7 @@ export class SupervisedProgram implements Program {
     this.group = program.group;
     this.restart = program.restart;
     if (program.reload) this.reload = program.reload;
+    if (program.isDown) this.isDown = program.isDown;
     this.members = child ? [program, child] : [program];
     this.host.onPowerOn(() => this.boot());
     program.onExit?.(() => (child ? this.host.spawn(once(() => this.crash())) : this.exited()));

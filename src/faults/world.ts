@@ -29,6 +29,11 @@ export interface Program {
   readonly reload?: () => void;
 }
 
+/** Whether a daemon has died or has been stopped. */
+export function isDown(program: Pick<Program, 'group' | 'isDown'>): boolean {
+  return program.isDown?.() ?? program.group.isEmpty;
+}
+
 /** What kubectl can do to the pods of an operator. */
 export interface PodControls {
   delete(server: string): void;

@@ -1,7 +1,7 @@
 /** Records the state of a running world as frames, without changing the run. */
 
 import { managerOf } from '../components/managers/catalog.ts';
-import type { Program } from '../faults/world.ts';
+import { isDown, type Program } from '../faults/world.ts';
 import { clusterWithoutLeader } from '../ha/events.ts';
 import { SECOND } from '../kernel/time.ts';
 import { groupsOfSessions } from '../measure/observed.ts';
@@ -145,9 +145,9 @@ export class FrameRecorder {
         network.hosts.flatMap(({ name, state }) => (state === 'up' ? [] : [[name, state]])),
       ),
       daemons: Object.fromEntries(
-        this.daemons.flatMap(([name, { group, isDown }]): [string, 'down' | 'paused'][] => {
-          if (isDown?.() ?? group.isEmpty) return [[name, 'down']];
-          return group.frozen ? [[name, 'paused']] : [];
+        this.daemons.flatMap(([name, daemon]): [string, 'down' | 'paused'][] => {
+          if (isDown(daemon)) return [[name, 'down']];
+          return daemon.group.frozen ? [[name, 'paused']] : [];
         }),
       ),
       cuts: paths.flatMap(({ isCut, from, to }) => (isCut ? [[from.name, to.name] as const] : [])),

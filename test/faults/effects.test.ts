@@ -234,6 +234,19 @@ describe('processes', () => {
     expect(story(made)).toContain('10.5 Patroni on pg1 crashes for 20 ms');
   });
 
+  it.each(['crash', 'crash_loop'] as const)('%s reports no start of one that runs', (kind) => {
+    const made = faultyWorld(1, true);
+    const targets = [server('pg1'), patroni('pg2')];
+    play(made, fault(kind, 10, 20, { targets }), fault(kind, 40, 20, { targets }));
+    made.sim.run(20 * MILLISECOND);
+    made.programOf(server('pg1'))!.start();
+    made.sim.run(70 * MILLISECOND);
+    expect(story(made).filter((line) => /^[36]0 .*Patroni/.test(line))).toEqual([
+      '30 Patroni on pg2 is started again, and pg1 is already running',
+      '60 pg1 and Patroni on pg2 are started again',
+    ]);
+  });
+
   it('are paused alone or with their host, and resume when no fault holds them', () => {
     const made = faultyWorld();
     play(

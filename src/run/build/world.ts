@@ -54,6 +54,8 @@ export interface World {
   addFaults(faults: readonly Fault[]): void;
   /** Injects the fault of a step now. */
   injectFault(fault: Fault): EndFault;
+  /** Returns what would happen if a fault ended now. */
+  describeEnd(fault: Fault): string;
 }
 
 /**
@@ -192,6 +194,7 @@ function assemble(
       addFaults(reach, faults, added, definitionOf);
     },
     injectFault: (fault) => injectFault(reach, faults, fault, definitionOf(fault)),
+    describeEnd: (fault) => definitionOf(fault).ends?.(fault, reach) ?? `${fault.kind} ends`,
     pastWork: past.work,
   };
 }

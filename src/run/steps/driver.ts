@@ -173,9 +173,9 @@ export class StepDriver implements RunningSteps, SessionOwner {
   private healFaults(indexes: readonly number[]): string {
     const texts: string[] = [];
     for (const index of indexes) {
-      const fault = this.scenario.faults[index]!;
+      const text = this.world.describeEnd(this.scenario.faults[index]!);
       const hasEnded = this.faultEnds.get(index)!();
-      if (hasEnded) texts.push(definitionOf(fault).ends?.(fault) ?? `${fault.kind} ends`);
+      if (hasEnded) texts.push(text);
     }
     return texts.join('; ') || 'no fault is left to heal';
   }

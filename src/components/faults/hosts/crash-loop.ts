@@ -3,7 +3,7 @@ import { targetNames } from '../../../scenario/schema/faults.ts';
 import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { processRefusal } from '../shared/refusals.ts';
 import { verb } from '../shared/target-names.ts';
-import { crash } from './crash.ts';
+import { crash, describeRestart } from './crash.ts';
 
 export const crashLoop: FaultDefinition<'crash_loop', typeof targetNames, OnTargets> = {
   kind: 'crash_loop',
@@ -17,7 +17,7 @@ export const crashLoop: FaultDefinition<'crash_loop', typeof targetNames, OnTarg
   victims: ({ targets }) => targets,
   impacts: ({ targets }) => [{ on: 'process', targets }],
   begins: ({ targets }) => verb(targets, 'crashes and cannot start', 'crash and cannot start'),
-  ends: ({ targets }) => verb(targets, 'is started again', 'are started again'),
+  ends: describeRestart,
   apply(world, fault) {
     const programs = programsOf(world, fault.targets);
     for (const program of programs) world.overlaps.enter(CRASH_LOOP, program);

@@ -1,4 +1,5 @@
-import { programsOf } from '../../../faults/world.ts';
+import type { FaultTarget } from '../../../faults/fault.ts';
+import { type FaultWorld, isDown, programsOf } from '../../../faults/world.ts';
 import { targetNames } from '../../../scenario/schema/faults.ts';
 import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { processRefusal } from '../shared/refusals.ts';
@@ -24,7 +25,7 @@ export const crash: FaultDefinition<'crash', typeof targetNames, OnTargets> = {
   victims: ({ targets }) => targets,
   impacts: ({ targets }) => [{ on: 'process', targets }],
   begins: ({ targets }) => verb(targets, 'crashes', 'crash'),
-  ends: ({ targets }) => verb(targets, 'is started again', 'are started again'),
+  ends: describeRestart,
   apply(world, { targets }) {
     const { overlaps } = world;
     const programs = programsOf(world, targets);
@@ -37,3 +38,14 @@ export const crash: FaultDefinition<'crash', typeof targetNames, OnTargets> = {
     };
   },
 };
+
+/** Describes the end of a crash. A supervisor or an HA manager may have started targets sooner. */
+export function describeRestart({ targets }: OnTargets, world: FaultWorld): string {
+  const isStopped = (target: FaultTarget): boolean => programsOf(world, [target]).every(isDown);
+  const stopped = targets.filter(isStopped);
+  const running = targets.filter((target) => !isStopped(target));
+  return [
+    ...(stopped.length > 0 ? [verb(stopped, 'is started again', 'are started again')] : []),
+    ...(running.length > 0 ? [verb(running, 'is already running', 'are already running')] : []),
+  ].join(', and ');
+}
