@@ -27,7 +27,9 @@ export function listApplicationCauses({ application }: Incident): Cause[] {
       name: 'application-no-reconnect',
       applies: application.stoppedConnecting,
       harms: ['stranded clients'],
-      why: 'requests fail without any database error, as when connections leak or stay closed',
+      why:
+        'the latest requests fail without a new database error, as when connections leak or ' +
+        'stay closed',
       title: 'releasing every connection after an error, and replacing those that are broken',
       ...advice,
     },
@@ -35,8 +37,12 @@ export function listApplicationCauses({ application }: Incident): Cause[] {
       name: 'application-stopped-listening',
       applies: application.stoppedListening,
       harms: ['stranded clients'],
-      why: 'the application no longer gets its notifications',
-      title: 'sending LISTEN again on each new connection, and then looking for missed work',
+      why: application.keptSilentListener
+        ? "the application has not noticed that its listener's idle connection is dead"
+        : 'the application no longer gets its notifications',
+      title: application.keptSilentListener
+        ? 'TCP keepalives or a heartbeat query, and LISTEN on a new connection when they fail'
+        : 'sending LISTEN again on each new connection, and then looking for missed work',
       ...advice,
     },
     {

@@ -148,6 +148,8 @@ export interface ApplicationConduct {
   /** It accepts requests, but no longer finishes their work. */
   readonly stoppedWorker: boolean;
   readonly stoppedListening: boolean;
+  /** It stopped listening because it keeps an idle connection to a silent host. */
+  readonly keptSilentListener: boolean;
   readonly usedUnloggedTable: boolean;
   readonly readStaleReplica: boolean;
 }

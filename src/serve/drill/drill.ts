@@ -3,8 +3,7 @@
  * simulated cluster with the healthy run's data and ports, so no test inherits another's harm.
  */
 
-import { closeSync, openSync, readFileSync } from 'node:fs';
-import { stripVTControlCharacters } from 'node:util';
+import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { counted } from '../../kernel/format.ts';
 import { SECOND } from '../../kernel/time.ts';
 import { type TestOptions, testApplication } from '../application.ts';
@@ -23,6 +22,7 @@ import {
   type Findings,
   listFailures,
 } from './failures.ts';
+import { lastLinesOf } from './output.ts';
 import { findRepeated } from './repeats.ts';
 import {
   type ApplicationDrill,
@@ -63,8 +63,6 @@ interface Known {
 }
 
 const STALL_SECONDS = 5;
-const KEPT_LINES = 8;
-const KEPT_LINE_LENGTH = 200;
 
 /** If it is interrupted, it returns the rows so far, or null during the healthy run. */
 export async function drillApplication(
@@ -165,6 +163,9 @@ async function sweep(
 ): Promise<(Tested & TestedBatch) | null> {
   let judge: TestOptions['onEnd'];
   let batch: Batch | undefined;
+  const log = logOf(cluster);
+  /** The offset in the log at which each row's output begins. */
+  const starts = [0];
   const tested = await test(cluster, options, {
     ...known,
     async provoke(trial, waitUntil) {
@@ -173,7 +174,7 @@ async function sweep(
       options.onTest(second ? `Sweeping with ${faults}` : `${first?.id}: ${first?.title}`, cluster);
 
       const sweeper = new Sweeper({ cluster, trial, waitUntil });
-      await trial.whileIdle(() => sweeper.run(rows));
+      await trial.whileIdle(() => sweeper.run(rows, () => starts.push(statSync(log).size)));
       judge = (resultOf) => {
         batch = judgeBatch(sweeper, trial.evidence, resultOf);
       };
@@ -181,7 +182,13 @@ async function sweep(
     },
     onEnd: (resultOf) => judge?.(resultOf),
   });
-  return tested && { ...tested, ...(batch ?? { whole: tested.result, shares: [], suspects: [] }) };
+  if (tested === null) return null;
+
+  const written = readFileSync(log);
+  const outputs = new Map(
+    starts.map((start, i) => [rows[i]!, lastLinesOf(written.subarray(start, starts[i + 1]))]),
+  );
+  return { ...tested, outputs, ...(batch ?? { whole: tested.result, shares: [], suspects: [] }) };
 }
 
 function isApplicable({ obstacle }: SweepRow | Failure): boolean {
@@ -195,7 +202,7 @@ async function test(
   { earlier = [], ...own }: Known & Pick<TestOptions, 'provoke' | 'onEnd'>,
 ): Promise<Tested | null> {
   let repeats: string | undefined;
-  const log = cluster.sandbox.path('application.log');
+  const log = logOf(cluster);
   const file = openSync(log, 'w', 0o600);
   const launch = shown ?? { output: file, errors: file, interrupted };
   const result: ServeResult | null = await testApplication(cluster, command, {
@@ -208,15 +215,9 @@ async function test(
     ...launch,
     ...own,
   }).finally(() => closeSync(file));
-  return result && { result, output: lastLinesOf(log), repeats };
+  return result && { result, output: lastLinesOf(readFileSync(log)), repeats };
 }
 
-/** Indented lines are left out, because stack frames would displace the error's message. */
-function lastLinesOf(path: string): string[] {
-  const end = readFileSync(path).subarray(-10 * KEPT_LINES * KEPT_LINE_LENGTH);
-  return stripVTControlCharacters(end.toString('utf8'))
-    .split(/[\r\n]+/)
-    .filter((line) => /^\S/.test(line))
-    .slice(-KEPT_LINES)
-    .map((line) => line.slice(0, KEPT_LINE_LENGTH));
+function logOf({ sandbox }: Cluster): string {
+  return sandbox.path('application.log');
 }

@@ -33,7 +33,7 @@ const PAINTS = {
 export function describeDrill(drill: ApplicationDrill, style: Style): string {
   const { failures, failedStart } = drill;
   const answer = answerLines(summarizeDrill(drill), style);
-  if (failedStart) return [...answer, ...describeOutput(failedStart, style)].join('\n');
+  if (failedStart) return [...answer, ...describeOutput(failedStart.output, style)].join('\n');
 
   const notes = notesOfDrill(drill).flatMap((each) => paragraph(each, style));
   return [
@@ -151,7 +151,16 @@ function describeFindings(rows: readonly Row[], style: Style): string[] {
       ({ outcome, result, repeats }) => outcome === wanted && result !== null && !repeats,
     );
   const firstRowOf = new Map<string, string>();
-  let hasShownOutput = false;
+  const rowByOutput = new Map<string, string>();
+  /** Only the first row shows its output, except that each exit may have a cause of its own. */
+  const outputOf = ({ id, outcome, result, output }: Row): string[] => {
+    const hasNotBegun = result?.requests?.log.length === 0 || result?.requests?.isUnfinished;
+    const isFirst = rowByOutput.size === 0 && (outcome === 'failed' || hasNotBegun);
+    if (output.length === 0 || !(isFirst || result?.application.exit)) return [];
+    const first = rowByOutput.getOrInsert(output.join('\n'), id);
+    if (first === id) return describeOutput(output, style);
+    return paragraph(`The application's last output is the same as in ${first}.`, style);
+  };
 
   return [...withOutcome('failed'), ...withOutcome('undecided')].flatMap((row) => {
     const causes = new Set(row.result?.causes.map(describeCause));
@@ -160,16 +169,11 @@ function describeFindings(rows: readonly Row[], style: Style): string[] {
       if (causes.has(each) && !first) firstRowOf.set(each, row.id);
       return first ? `The cause is the same as in ${first}.` : each;
     });
-    const { result, output } = row;
-    const hasEnded = Boolean(result?.application.exit) || result?.requests?.log.length === 0;
-    const needsOutput = row.outcome === 'failed' || hasEnded || result?.requests?.isUnfinished;
-    const showsOutput = needsOutput === true && !hasShownOutput && result !== null;
-    hasShownOutput ||= showsOutput;
     return [
       '',
       style.strong(`${row.id}: ${row.title}`),
       ...[...new Set(sentences)].flatMap((each) => paragraph(each, style)),
-      ...(showsOutput ? describeOutput({ result, output }, style) : []),
+      ...outputOf(row),
       style.faint(`  ${row.command}`),
     ];
   });
@@ -185,7 +189,7 @@ function listOpenRows(rows: readonly Row[], style: Style): string[] {
   return ['', ...paragraph(`${advice}: ${ids.join(', ')}.`, style)];
 }
 
-function describeOutput({ output }: Tested, style: Style): string[] {
+function describeOutput(output: Tested['output'], style: Style): string[] {
   if (output.length === 0) return [];
   return ["  The application's last output:", ...output.map((line) => style.faint(`    ${line}`))];
 }

@@ -37,6 +37,8 @@ export function findRemedies(
     ({ waitingSince }) => waitingSince !== null && !isRecent(waitingSince, SETTLE),
   );
   const hung = waiting.filter(({ isConnected }) => isConnected);
+  const keptSilentListener =
+    isStuck && account.deafListeners.some(({ isPeerSilent }) => isPeerSilent);
   // What the application did around its last failed request explains that failure.
   const lastFailed = isDown ? requests?.sent.findLast(isFailure) : undefined;
   const recently = SETTLE + now - ((lastFailed ?? requests?.sent.at(-1))?.at ?? now);
@@ -56,7 +58,8 @@ export function findRemedies(
     wroteHalf: hasFailed(NOT_HALF_WRITTEN),
     droppedWork: isShort && !isDown && !awaitsWorker && !isUnlogged,
     stoppedWorker: isShort && awaitsWorker && !isDown,
-    stoppedListening: hasFailed(LISTENS),
+    stoppedListening: hasFailed(LISTENS) || keptSilentListener,
+    keptSilentListener,
     usedUnloggedTable: isShort && isUnlogged,
     readStaleReplica: hasFailed(NO_STALE_READ),
   };
@@ -73,8 +76,7 @@ export function findRemedies(
   // The catalog's other entries describe simulated clients, so they need the symptom to be seen.
   const symptoms: Readonly<Record<string, boolean>> = {
     'client-any-server': application.keptReadOnlyConnection,
-    'client-no-timeouts':
-      isStuck && [...account.deafListeners, ...hung].some(({ isPeerSilent }) => isPeerSilent),
+    'client-no-timeouts': isStuck && hung.some(({ isPeerSilent }) => isPeerSilent),
     'client-no-socket-timeout': isStuck && hung.some(({ isPeerSilent }) => !isPeerSilent),
   };
   const own = findCauses(run.scenario, incident).filter(({ name, harms: its, isSpeculative }) => {

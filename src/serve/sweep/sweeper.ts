@@ -47,8 +47,11 @@ export class Sweeper {
     this.scene = scene;
   }
 
-  /** Ends at the first fault from which the application does not recover. */
-  async run(rows: readonly SweepRow[]): Promise<void> {
+  /**
+   * Ends at the first fault from which the application does not recover. `onNextRow` is called
+   * between two rows.
+   */
+  async run(rows: readonly SweepRow[], onNextRow?: () => void): Promise<void> {
     const all = rows.flatMap(({ faults }) => faults).filter((each) => each.kind === 'statement');
     const stalls = all.filter(({ mishap }) => typeof mishap === 'object');
     const wave = Math.ceil(stalls.length / MOST_WAVES);
@@ -59,6 +62,7 @@ export class Sweeper {
     };
     let hasTimedOut = false;
     for (const row of rows) {
+      if (this.turns.length > 0) onNextRow?.();
       const turn: Turn = { row, from: this.now, hits: new Map() };
       this.turns.push(turn);
       for (const fault of row.faults) {

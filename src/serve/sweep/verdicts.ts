@@ -77,7 +77,10 @@ export function judgeBatch(sweeper: Sweeper, all: RequestEvidence, resultOf: Res
   return { whole, shares, suspects: [] };
 }
 
-export type TestedBatch = Batch & Pick<Tested, 'output' | 'repeats'>;
+export interface TestedBatch extends Batch, Pick<Tested, 'output' | 'repeats'> {
+  /** The last lines that the application wrote in each row's turn. */
+  readonly outputs: ReadonlyMap<SweepRow, Tested['output']>;
+}
 
 /**
  * Yields the rows that get a verdict. `test` returns null if the drill has ended. A replay that is
@@ -89,9 +92,10 @@ export async function* judgeSweep(
   commandOf: (id: string) => string,
 ): AsyncGenerator<Row> {
   const open = new Set(all);
-  const rowsOf = ({ shares, output, repeats }: TestedBatch): Row[] =>
+  const rowsOf = ({ shares, outputs, repeats }: TestedBatch): Row[] =>
     shares.map((share) => {
       open.delete(share.turn.row);
+      const output = outputs.get(share.turn.row) ?? [];
       return rowOfShare(share, { output, repeats }, commandOf);
     });
 

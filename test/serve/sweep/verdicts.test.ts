@@ -30,7 +30,9 @@ function batchOf(rows, { doubles = [], dies = () => false, misses = [] }) {
   });
   const sweeper = { turns, isHealed: !isDead(), endAt: turns.length * SECOND };
   const evidence = { sent, data: { ...notChecked(''), duplicated } };
-  return { ...judgeBatch(sweeper, evidence, resultOf), output: [] };
+  const outputs = new Map(turns.map(({ row }) => [row, [`output of ${row.id}`]]));
+  const output = [...outputs.values()].flat();
+  return { ...judgeBatch(sweeper, evidence, resultOf), output, outputs };
 }
 
 async function sweep(application, change = (batch) => batch) {
@@ -60,6 +62,11 @@ test('harm to a request that met a fault names that fault without a replay', asy
   const { rows, replays, idsOf } = await sweep({ doubles: ['b', 'e'] });
   expect([idsOf('failed'), idsOf('passed'), replays]).toEqual(['be', 'acdf', []]);
   expect([rows.get('b').title, rows.get('a').title]).toEqual(['fault b', 'row a']);
+});
+
+test('a row has the output of its own turn, and not that of its batch', async () => {
+  const { rows } = await sweep({ doubles: ['b'] });
+  expect(rows.get('b').output).toEqual(['output of b']);
 });
 
 test('a fault that met nothing does not pass', async () => {

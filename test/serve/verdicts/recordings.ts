@@ -34,7 +34,13 @@ export const RECORDINGS = [
     command: [...WRITER, 'patient'],
     verdict: 'inconclusive',
   },
-  { name: 'deaf-listener', set: NO_TIMEOUT, command: LISTENER, verdict: 'failed' },
+  {
+    name: 'deaf-listener',
+    set: NO_TIMEOUT,
+    command: LISTENER,
+    verdict: 'failed',
+    cause: 'application-stopped-listening',
+  },
   { name: 'dropped-channel', set: [RESTART], command: LISTENER, verdict: 'inconclusive' },
 ];
 

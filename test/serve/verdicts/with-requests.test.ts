@@ -1,8 +1,10 @@
 /** The verdicts of a test with requests, and the rows that a drill makes of them. */
+import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../../src/kernel/time.ts';
 import { plainStyle } from '../../../src/report/terminal/style.ts';
 import { renderServeJunit } from '../../../src/serve/drill/junit.ts';
+import { lastLinesOf } from '../../../src/serve/drill/output.ts';
 import { renderServeHtml } from '../../../src/serve/drill/page.ts';
 import { concludeDrill, rowOf, skippedRow } from '../../../src/serve/drill/rows.ts';
 import { describeDrill } from '../../../src/serve/drill/text.ts';
@@ -19,6 +21,7 @@ const CHECKED = {
   tables: [{ name: 'orders', rows: 1 }],
 };
 const NOT_STORED = notChecked('no table keeps the tokens', false);
+const SILENT_LISTENER = { channels: new Set(['jobs']), isPeerSilent: true };
 const deviation = (rows, table = 'orders') => [{ token: 't9', table, rows, expected: 1 }];
 const inOutage = (at) => at > 5 && at < 11;
 
@@ -92,6 +95,13 @@ describe('recovery', () => {
     expect(names[0]).toBe('application-read-only-connection');
   });
 
+  test('the cause of a leak does not deny the errors that began it', async () => {
+    const events = [...SQL, [5.05, 'received', 1, errorOf('57P01')]];
+    const { application, causes } = await judge((at) => at > 5, {}, { events });
+    expect([application.errors.length, causes[0].name]).toEqual([1, 'application-no-reconnect']);
+    expect(causes[0].why).toContain('without a new database error');
+  });
+
   test('a kept connection on which a write has failed leaves the test undecided', async () => {
     const events = [...SQL, ...opens(9, 3, 'pg1'), [10, 'received', 3, errorOf('25006')]];
     expect((await judge(inOutage, {}, { events })).verdict).toBe('inconclusive');
@@ -110,6 +120,15 @@ describe('recovery', () => {
     const events = [...SQL, [12, 'received', 2, { channels: later }]];
     const result = await judge(inOutage, {}, { events, channels: ['jobs'] });
     expect([result.verdict, result.names]).toEqual([verdict, names]);
+  });
+
+  test.for([
+    ['has closed', [], false],
+    ['leads to a silent host', opens(1, 3, 'pg1', SILENT_LISTENER), true],
+  ])('the remedy fits a listener whose connection %s', async ([, rest, needsKeepalives]) => {
+    const result = await judge(inOutage, {}, { events: [...SQL, ...rest], channels: ['jobs'] });
+    expect(result.names).toEqual(['application-stopped-listening']);
+    expect(/keepalives or a heartbeat/.test(result.causes[0].title)).toBe(needsKeepalives);
   });
 
   test('a lost listener fails, also if the outage touched no request', async () => {
@@ -281,6 +300,29 @@ describe('a drill', async () => {
       null,
       expect.stringContaining('pool is empty'),
     ]);
+  });
+
+  const exited = await row('a', inOutage, {}, { exit: { at: 20, status: 1, signal: null } });
+
+  test('each exit has its output, or names the row that shows the same', () => {
+    const rows = [
+      { ...twice, output: [] },
+      { ...stuck, output: ['first'] },
+      { ...stuck, id: 'still-runs', output: ['left out'] },
+      { ...exited, id: 'b', output: ['second'] },
+      { ...exited, id: 'c', output: ['second'] },
+    ];
+    const text = describeDrill(drillOf(...rows), plainStyle());
+    expect(text.match(/first|second|left out|output is the same as in \w+/g)).toEqual([
+      'first',
+      'second',
+      'output is the same as in b',
+    ]);
+  });
+
+  test('the last output leaves out the stack and the properties of an error', () => {
+    const error = Object.assign(new Error('broken'), { code: '57P01' });
+    expect(lastLinesOf(Buffer.from(`${inspect(error)}\n`))).toEqual(['Error: broken']);
   });
 
   test('the text names each test that has no verdict', () => {
