@@ -31,7 +31,10 @@ async function askPostgres(sql: string): Promise<string> {
       if (each instanceof messages.CommandCompleteMessage) return each.text;
       if (each.name !== 'error' && each.name !== 'notice') return [];
       const { severity, code, message, detail, hint, position } = each as messages.DatabaseError;
-      return [severity, code, message, detail, hint, position && Number(position) - 1].join();
+      // Steps are parsed as by PostgreSQL 18, which keeps no position for the column of an index.
+      const isNewIn19 = code === '42703' && sql.startsWith('CREATE INDEX');
+      const place = position && !isNewIn19 ? Number(position) - 1 : undefined;
+      return [severity, code, message, detail, hint, place].join();
     })
     .join(' | ');
 }
