@@ -241,3 +241,13 @@ test('a limit is undecided if stalls are expected for just about 1% of the reque
   expect(passed).toEqual([]);
   expect(caught).not.toEqual([]);
 });
+
+test('pages that stay until a checkpoint, because few are hot, count as no evictions', async () => {
+  const system = drawSystem(291002);
+  const { intervals } = watch(await runOf(system, { duration: '60s', warmup: '1s' }));
+  const { bgwriter, backend } = lastingWrites(intervals[0]);
+  const long = await longRun(system, 1);
+  const evicted = long['pg1.bgwriter'] + long['pg1.backend'];
+  const error = (bgwriter.pages + backend.pages - evicted) / (evicted + long['pg1.checkpointer']);
+  expect(Math.abs(error)).toBeLessThan(0.1);
+});

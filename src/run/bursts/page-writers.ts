@@ -21,8 +21,10 @@ export interface Interval {
   readonly hintRate: number;
 }
 
-/** The share of shared buffers that new pages pass through; hot pages keep the rest. Assumed. */
-const TURNOVER = 0.7;
+/** A page with this usage count is used again in about every turn of the clock hand. */
+const HOT = 4;
+/** The number of buffers from which the share of hot pages is taken. */
+const SAMPLED_BUFFERS = 1024;
 
 /** Returns the growth per second of a counter, or 0 if a crash has reset it. */
 export function rateOf({ before, after }: Interval, count: (state: DirtyState) => number): number {
@@ -42,10 +44,11 @@ export function lastingWrites(interval: Interval): Record<PageWriter, Writes> {
   const read = storage.database.pages > buffers ? entries : 0;
 
   const entering = Math.min(dirtied, read + extended);
-  const residence = (TURNOVER * buffers) / (read + extended);
+  const turnover = turnoverOf(server);
+  const residence = (turnover * buffers) / (read + extended);
   const early =
     read > 0 && scanSpeed(server, read + extended) > 1
-      ? cleanedEarly(entering, dirtied - entering, residence / cycle)
+      ? cleanedEarly(entering, turnover * (dirtied - entering), residence / cycle)
       : 0;
   // What the bgwriter cannot clean early stays dirty until its eviction.
   const evicted = Math.max(
@@ -64,6 +67,15 @@ export function lastingWrites(interval: Interval): Record<PageWriter, Writes> {
   };
 }
 
+/** Returns the share of shared buffers that new pages pass through; hot pages keep the rest. */
+function turnoverOf({ storage: { pool } }: Server): number {
+  const step = Math.ceil(pool.sweep.everUsed / SAMPLED_BUFFERS);
+  let hot = 0;
+  for (let buffer = 0; buffer < pool.sweep.everUsed; buffer += step)
+    if (pool.usageCount(buffer) >= HOT) hot += step;
+  return Math.max(1, pool.size - hot) / pool.size;
+}
+
 /**
  * Returns the writes of a bgwriter that is a turn ahead of the clock hand. It cleans a page as soon
  * as its usage count is 0, which is halfway through a stay of `cycles`. A page that is changed at
@@ -71,7 +83,7 @@ export function lastingWrites(interval: Interval): Record<PageWriter, Writes> {
  */
 function cleanedEarly(entering: number, changedAgain: number, cycles: number): number {
   const turn = cycles / 2;
-  return entering * shareStillDirty(turn) + (changedAgain * (TURNOVER / 2)) / Math.max(1, turn);
+  return entering * shareStillDirty(turn) + changedAgain / 2 / Math.max(1, turn);
 }
 
 /**
