@@ -21,6 +21,8 @@ interface Drawn {
   readonly first: Page;
   buffered: Float64Array;
   count: number;
+  /** The pages that the clock sweep leaves it on average, whichever the buffers start with. */
+  swept: number;
 }
 
 /** A list of pages with a fixed capacity. */
@@ -73,7 +75,8 @@ export class CachedPages {
     isFollowed: ((page: Page) => boolean) | null,
   ) {
     this.groups = groups.map((group) => {
-      return { group, first: pageOf(fileOf(group.relation), 0), buffered: NO_PAGES, count: 0 };
+      const first = pageOf(fileOf(group.relation), 0);
+      return { group, first, buffered: NO_PAGES, count: 0, swept: 0 };
     });
     this.oneOf = oneOf;
     this.isFollowed = isFollowed;
@@ -93,28 +96,37 @@ export class CachedPages {
       pages.append(shares[i]!);
       pages.append(this.draw(each, each.group.size, drawn));
       each.buffered = pages.from(start);
+      const gained = Math.round(targets[i]!) - Math.round(wanted(each, time));
+      each.swept = Math.min(each.group.size, Math.max(0, each.count - gained));
       this.buffered.push({ pages: each.buffered, usesPerTurn: each.group.bufferedRate * time });
     }
     return pages.from(0);
   }
 
-  /** Returns at most `capacity` pages for the cache below shared buffers, hottest first. */
+  /**
+   * Returns at most `capacity` pages for the cache below shared buffers, hottest first. This cache
+   * fills with what they miss, so a group's part follows from what the sweep leaves it. A popular
+   * group that starts wholly in shared buffers thus has copies here, for after their eviction.
+   */
   belowBuffers(capacity: number): Float64Array {
-    const reached = ({ group, count }: Drawn, time: number) =>
-      Math.max(count, group.size * cachedShare(group.rate * time));
-    const doubled = ({ group, count }: Drawn, time: number) =>
-      doubledPages(group.size, count, time * group.rate);
+    const reached = ({ group, swept }: Drawn, time: number) =>
+      Math.max(swept, group.size * cachedShare(group.rate * time));
+    const doubled = ({ group, swept }: Drawn, time: number) =>
+      doubledPages(group.size, swept, time * group.rate);
     const time = this.retention(
       capacity,
-      (each, time) => reached(each, time) - each.count + doubled(each, time),
+      (each, time) => reached(each, time) - each.swept + doubled(each, time),
     );
-    const copies = this.groups.map((each) => Math.round(doubled(each, time) / this.oneOf));
     const pages = this.listFor(capacity);
     const fill = (each: Drawn, until: number) => this.draw(each, until, pages);
     const used = this.groups.filter(({ group }) => group.rate > 0);
     const targets = popularFirst(used, (each) => reached(each, time));
+    const copies: number[] = [];
     for (const [i, each] of used.entries()) {
-      fill(each, targets[i]!);
+      const held = targets[i]! - each.swept + doubled(each, time);
+      const onlyBelow = Math.min(held, Math.max(0, targets[i]! - each.count));
+      copies.push(Math.round((held - onlyBelow) / this.oneOf));
+      fill(each, each.count + onlyBelow);
       pages.append(each.buffered.subarray(0, copies[i]));
     }
     for (const each of used) fill(each, each.group.size);
@@ -162,14 +174,14 @@ function popularFirst(groups: readonly Drawn[], wanted: (each: Drawn) => number)
   const spare = new Map<object | null, number>();
   for (const each of groups) {
     const { skewedSpan } = each.group;
-    spare.set(skewedSpan, (spare.get(skewedSpan) ?? 0) + wanted(each) - each.count);
+    spare.set(skewedSpan, (spare.get(skewedSpan) ?? 0) + wanted(each) - each.swept);
   }
   return groups.map((each) => {
     const { skewedSpan, size } = each.group;
     if (skewedSpan === null) return wanted(each);
-    const more = Math.min(size - each.count, spare.get(skewedSpan)!);
+    const more = Math.min(size - each.swept, spare.get(skewedSpan)!);
     spare.set(skewedSpan, spare.get(skewedSpan)! - more);
-    return each.count + more;
+    return each.swept + more;
   });
 }
 
