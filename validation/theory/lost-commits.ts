@@ -27,7 +27,7 @@ const ONE_WAY = 1 * MILLISECOND;
 const EARLIEST = 30 * MILLISECOND;
 const LATEST = 50 * MILLISECOND;
 
-/** From the backend to its client. */
+/** From the backend to its client. It has no jitter, because the sessions' think times vary. */
 const CLIENT_ONE_WAY = 10 * MICROSECOND;
 
 /** The bandwidth of the interfaces, in bits per nanosecond. */
@@ -60,7 +60,7 @@ etcd:                                # elsewhere, so that its leader never goes 
 workload:
   transactions: {write: {builtin: simple-update}}
   clients:
-    app: {zone: a, count: 16, run: write, protocol: prepared, connect: pg1}
+    app: {zone: a, count: 16, run: write, protocol: prepared, connect: pg1, think: {mean: 10us}}
 `;
 
 const POWER_OFF = (at: string) => `faults:\n  - {at: ${at}, power_off: pg1}\n`;
