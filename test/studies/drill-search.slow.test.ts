@@ -68,6 +68,21 @@ describe('without a number of moments', () => {
     expect(usual).toEqual(all);
   });
 
+  test('the review is that of all moments, even if a seed ignores the cycle', async () => {
+    const effectOf = (injected) => {
+      const { values, scenario, seed } = injected;
+      const left = untilExpiry(injected);
+      // The zone takes the DCS's leader along, and the next one restarts the lease.
+      const isExtended = values.faults.at(-1).power_off !== 'one' && seed === scenario.seed + 2;
+      return { failover: isExtended ? TTL + (TTL - left) / 2 : left };
+    };
+    const reviewAt = async (moments) =>
+      (await drilled(effectOf, { only: ['zone'], moments, remedies: false })).review;
+    const all = await reviewAt(8);
+    expect(all[0].downtime.worst).toBeGreaterThan(TTL);
+    expect(await reviewAt(undefined)).toEqual(all);
+  });
+
   test('the loss of the primary’s host runs at all, and a wait for a repair at one', async () => {
     const effectOf = (injected) =>
       injected.values.faults.at(-1).power_off

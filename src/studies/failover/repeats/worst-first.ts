@@ -7,10 +7,12 @@ import {
 } from '../../../components/failures/catalog.ts';
 import type { Requirement } from '../../../run/requirements.ts';
 import { testOf } from '../../verdicts/failures.ts';
+import { isHarmful } from '../examine.ts';
 import { startOf } from '../injection.ts';
 import type { Observation } from '../observation.ts';
 import type { Range } from '../range.ts';
 import type { DrilledFailure } from '../result.ts';
+import { isReviewed } from '../review.ts';
 import { measuredRow } from '../rows.ts';
 import type { Testbed } from '../testbed.ts';
 
@@ -18,14 +20,16 @@ type Times = Pick<DrilledFailure, 'writes' | 'reads'>;
 
 /**
  * Returns a testbed on which a failure runs at its worst moments. It still runs at all of them if
- * it is near one of `requirements`, or loses a primary's host, whose typical time is shown. A
- * placeholder runs at its own rate only if a requirement or a remote replica's lag needs an amount,
- * or if commits return before their flush, so that even a crash loses some.
+ * it is near one of `requirements`, or does harm and enters the design review, whose rows must be
+ * those of a failure profile. A placeholder runs at its own rate only if a requirement or a remote
+ * replica's lag needs an amount, or if commits return before their flush, so that even a crash
+ * loses some.
  */
 export function withWorstFirst(testbed: Testbed, requirements: readonly Requirement[]): Testbed {
   const needsAll = (probed: readonly Observation[]): boolean => {
-    const { kind, stopsPrimary, during } = probed[0]!.injection.failure;
-    return (kind === 'host' && stopsPrimary && !during) || isNear(probed, requirements);
+    const first = probed[0]!;
+    const isInReview = isReviewed(first.injection.testbed.scenario, first.injection.failure);
+    return (isInReview && isHarmful(first)) || isNear(probed, requirements);
   };
   const { loaded } = testbed;
   const needsLoad = (seen: Observation): boolean =>
