@@ -71,8 +71,10 @@ it('shows the state that PostgreSQL shows', async () => {
   for (const { sql, result } of transcript) {
     const { rows, fields } = await real.query(sql, [], { rowMode: 'array', parsers });
     expect.soft(result?.rows ?? [], sql).toEqual(rows);
+    // The steps run on version 18, and PGlite is version 19.
+    const added = sql.includes('pg_stat_progress_vacuum') ? ['mode', 'started_by'] : [];
     expect
-      .soft(result?.columns.map(({ name }) => name) ?? [])
+      .soft([...(result?.columns.map(({ name }) => name) ?? []), ...added])
       .toEqual(fields.map(({ name }) => name));
   }
   await real.close();

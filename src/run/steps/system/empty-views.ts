@@ -8,7 +8,7 @@ const PREPARED = 'transaction:xid gid prepared:timestamptz owner:name database:n
 const VACUUM = `pid:int4 datid:oid datname:name relid:oid phase heap_blks_total:int8
   heap_blks_scanned:int8 heap_blks_vacuumed:int8 index_vacuum_count:int8 max_dead_tuple_bytes:int8
   dead_tuple_bytes:int8 num_dead_item_ids:int8 indexes_total:int8 indexes_processed:int8
-  delay_time:float8`;
+  delay_time:float8 -mode@19 -started_by@19`;
 
 export function defineEmptyViews(processes: Processes): Record<string, SystemRelation> {
   const { groups } = processes.world;
