@@ -66,7 +66,7 @@ test('the command needs no file, and its application has the size that was asked
   const firstScreen = stdout.split('\n').slice(0, 24).join('\n');
   expect([status, firstScreen]).toEqual([
     0,
-    expect.stringMatching(/a month.*downtime +lost data.*heavy/s),
+    expect.stringMatching(/a month.*heavy.*downtime +lost data/s),
   ]);
   expect(readFileSync(join(folder, 'all.html'), 'utf8')).toContain('<svg');
   const [{ figures }] = JSON.parse(readFileSync(join(folder, 'all.json'), 'utf8')).designs;
