@@ -4,6 +4,7 @@ import type { RunResult } from '../../src/measure/result.ts';
 import type { World } from '../../src/run/build/world.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
+import { compareDesigns } from '../../src/studies/designs/comparison/compare.ts';
 import { localSimulator } from '../../src/studies/local-simulator.ts';
 import { review } from '../../src/studies/review/review.ts';
 
@@ -453,6 +454,9 @@ workload:
     test('passes no cost limit on a job that never finishes', async () => {
       const jobs = "job: {at: '02:00', zone: far, connect: pg1, run: endless}";
       expect((await reviewed(file(18, jobs))).review.checks[0]!.undecided).toBe(true);
+      const options = { designs: ['single'], availability: false };
+      const { designs } = await compareDesigns(file(18, jobs), localSimulator(), options);
+      expect(designs[0]!.checks[0]).toMatchObject({ holds: false, undecided: true });
     });
   });
 

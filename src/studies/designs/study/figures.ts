@@ -97,7 +97,7 @@ export function verdictOn(name: string, examined: Examined, basis: Basis): Verdi
       ? judgeLoad(each, runs)
       : judgeRecovery(each, examined),
   );
-  const gaps = gapsOfDesign(chosen.scenario, basis.run.scenario);
+  const gaps = [...gapsOfDesign(chosen.scenario, basis.run.scenario), ...runs.billGaps];
   const crashes = missedOf(unstatedChecks(confirmed));
   const checks = [...stated, ...crashes];
   const { status, reason } = verdictOf(
