@@ -84,7 +84,7 @@ export const CAUSES: readonly Cause[] = [
       time in pg_rewind and in ssh logins. In the first run, it took 8 s for one standby, and was
       still running when the new primary lost power. Pgpool-II then kept that server as its primary
       (find_primary_node_repeatedly), as the model does if the power fails during its script of 2 s
-      for each standby. In the repeat, it took 5 s and 4 s, and the outcome was the model's.`,
+      for each standby. In the repeat, it took 5 s and 4 s, and ended as today's model does.`,
     rows: { '5-11': 0 },
   },
 ];
