@@ -26,7 +26,7 @@ workload:
   clients: {app: {rate: 5/s, run: simple-update}}
 variants:
   busy: {set: {workload.clients.app.rate: 10/s}}
-${[2, 3, 4, 5, 6].map((seed) => `  seed${seed}: {set: {seed: ${seed}}}`).join('\n')}
+${Array.from({ length: 12 }, (_, i) => `  seed${i + 2}: {set: {seed: ${i + 2}}}`).join('\n')}
 `;
 
 /** A module that reports each thread that the command starts. */
